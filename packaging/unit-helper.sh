@@ -12,6 +12,7 @@ set -eu
 
 action=$1 unit=$2
 record=/var/lib/vstack-units/$unit
+settings="/etc/vstack/mount.conf"
 environment=/run/vstack-units/$unit
 
 # mount_units PATH: print the mount units that systemd knows for PATH and its parents.
@@ -60,8 +61,32 @@ would_be_second_library() {
     [ -s "$record" ] && ! was_started
 }
 
+# The file `setup` marks a first start that has not finished (fs/mount/start/dir.h).
+has_library() {
+    [ ! -e "$data/setup" ] && { [ -e "$data/meta" ] || [ -e "$data/staging" ]; }
+}
+
+# A mistake in the settings is reported at each start, but only keeps a new library from being created.
+check_settings() {
+    [ "$unit" = vstackfs.service ] || return 0
+    PATH="@BIN@:$PATH" vstackfs --check-settings "$settings" || has_library || {
+        printf '%s\n' "no library was created; correct the mistakes in $settings, which \`vstackfs doctor\` lists" >&2
+        exit 1
+    }
+}
+
+# The disks of an existing library need not be in its options (fs/mount/start/known_mounts.h).
+await_recorded_disks() {
+    [ "$owner" = root ] && [ -f "$data/mount-points" ] || return 0
+    while IFS= read -r mount_point || [ -n "$mount_point" ]; do
+        await_disk "$mount_point" </dev/null
+    done <"$data/mount-points"
+}
+
 prepare() {
     require_disk "$data"
+    check_settings
+    await_recorded_disks
     for_disk=require_disk existing=''
     if would_be_second_library "$@" && is_empty "$data"; then
         printf '%s\n' "$data holds no library, and $unit has mounted the one in $(tail -n 1 "$record") before; correct DATA in its settings. For a new, empty library instead, delete $record" >&2

@@ -96,9 +96,9 @@ frozen() {
 
 late_address=192.0.2.1 # on the loopback interface of the container's private network
 # systemd has mount units for the first disks. It knows nothing of the others, which a script mounts.
-unit_disks=(/srv/vstack/{n1,n2,meta-1} /srv/first /srv/first-disk)
+unit_disks=(/srv/vstack/{n1,n2,meta-1} /srv/first /srv/first-disk /srv/recorded-disk)
 script_disks=(/srv/vstack/{n3,n4,meta-2} /var/lib/vstack)
-late_units=(vstackfs embedded first vstack-node@n{1..5} vstack-meta@{1..3})
+late_units=(vstackfs embedded first recorded vstack-node@n{1..5} vstack-meta@{1..3})
 
 # another_mount NAME DATA OPTIONS: a copy of the packaged unit that mounts /mnt/NAME.
 another_mount() {
@@ -110,6 +110,12 @@ arrange_late_boot() {
     local dir unit
     another_mount embedded /var/lib/vstack ''
     another_mount first /srv/first/library '--disk /srv/first-disk' # its very first start is in the late boot
+    another_mount recorded /var/lib/recorded '' # Only the library knows its disk.
+    mkdir /srv/recorded-disk /mnt/recorded
+    mount --bind /srv/recorded-disk /srv/recorded-disk
+    vstackfs --data /var/lib/recorded --disk /srv/recorded-disk /mnt/recorded
+    vstackfs umount /mnt/recorded
+    await umount /srv/recorded-disk
     systemctl start embedded
     systemctl stop "${late_units[@]}"
     sed -i "s/127.0.0.1:7/$late_address:7/g; s/^OPTIONS=.*/& --insecure-lan/" /etc/vstack/{node-*.conf,meta-*.conf,cluster.json}
@@ -146,11 +152,12 @@ check_late_boot() {
     cmp "$film" /mnt/embedded/film.mkv
     ls -d /shelf/first/library/meta /shelf/first-disk/store.id
     said err embedded | grep -m 1 'is empty, but embedded.service has used it before'
+    [ "$(shows NRestarts recorded)" -eq 0 ]
     mkdir /run/below
     mount --bind / /run/below
     [ -z "$(cd /run/below && find "${unit_disks[@]/#/.}" "${script_disks[@]/#/.}" -mindepth 1)" ]
     umount /run/below
-    systemctl disable --now embedded first
+    systemctl disable --now embedded first recorded
 }
 
 worker_pid() {
@@ -162,8 +169,17 @@ runs_installed_program() {
 
 part_mount() {
     local main processes process
-    say "install, start: the store is mounted when systemctl returns"
     install_package
+    say "no library is created from settings with a mistake"
+    sed -i.mine '1i OPTIONS=--disk /mnt/disk1' /etc/vstack/mount.conf
+    refute systemctl start vstackfs
+    systemctl stop vstackfs
+    has_logged 'mount.conf:[0-9]*: OPTIONS is set again, so line 1 has no effect'
+    doctor_finds 'OPTIONS is set again'
+    refute test -e /var/lib/vstack/meta
+    mv /etc/vstack/mount.conf.mine /etc/vstack/mount.conf
+
+    say "start: the store is mounted when systemctl returns"
     systemctl enable --now vstackfs
     cp "$film" /mnt/videos/inbox/
     await test -e /mnt/videos/film.mkv
@@ -183,8 +199,9 @@ part_mount() {
     vstackfs umount /mnt/second
 
     say "so does the log, when the staging area is full and when the data directory is hidden"
-    sed -i.mine 's|^OPTIONS=.*|OPTIONS=-o staging=64K|' /etc/vstack/mount.conf
-    systemctl restart vstackfs
+    sed -i.mine -e '1i a stray line' -e 's|^OPTIONS=.*|OPTIONS=-o \\\n  staging=64K|' /etc/vstack/mount.conf
+    systemctl restart vstackfs # An existing library mounts despite a mistake.
+    has_logged 'mount.conf:1: this line has no effect'
     cp "$WORK/long" /mnt/videos/staged
     refute dd if=/dev/zero of=/mnt/videos/staged bs=1M count=8 seek=1 conv=notrunc,fsync
     has_logged 'staging is full.*OPTIONS in /etc/vstack/mount.conf'
@@ -307,10 +324,11 @@ check_recovery() {
     systemctl stop vstackfs 'vstack-*' # The new installation has started the cluster again.
     rm -r /etc/systemd/system/vstackfs.service.d
     umount "${unit_disks[@]}" "${script_disks[@]}" # They hold other libraries, between which recover would not choose.
-    rm -r /var/lib/secret /srv/vstack /shelf
+    rm -r /var/lib/{secret,recorded} /srv/vstack /shelf
     for n in 1 2 3 4 5; do
         mkdir "/mnt/disk$n"
-        mount -t tmpfs "disk$n" "/mnt/disk$n"
+        echo "disk$n /mnt/disk$n tmpfs nofail 0 0" >>/etc/fstab
+        mount "/mnt/disk$n"
         options+=" --disk /mnt/disk$n"
     done
     sed -i "s|^OPTIONS=.*|OPTIONS=$options|; s|^DATA=.*|DATA=/var/lib/family|" /etc/vstack/mount.conf
@@ -335,6 +353,17 @@ check_recovery() {
     rm -r /var/lib/family /var/lib/vstack-units
     sed -i "s|^OPTIONS=.*|OPTIONS=|; s|^DATA=.*|DATA=/var/lib/new|" /etc/vstack/mount.conf
     recover_as_advised
+}
+
+# The case checks the shutdown that follows.
+check_stop_order() {
+    say "doctor finds disks that would be unmounted too early, but not with the options of the quick start"
+    rm /etc/systemd/system-generators/systemd-fstab-generator
+    systemctl daemon-reload
+    doctor_finds 'add x-systemd.before=vstackfs.service to the options of /mnt/disk3'
+    sed -i "s/ nofail / $(awk '/^UUID=/ { print $4 }' "$WORK/QUICKSTART.md") /" /etc/fstab
+    systemctl daemon-reload
+    refute doctor_finds stop-order
 }
 
 part_end() {
@@ -366,6 +395,7 @@ part_end() {
     ls /var/lib/secret/encrypted
 
     check_recovery
+    check_stop_order
 }
 
 part=$(cat "$WORK/part")

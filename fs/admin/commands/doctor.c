@@ -287,6 +287,8 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
             doctor_check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
         if (!is_one)
             doctor_check_fstab(d, cli_text(n, "id"), cli_text(n, "path"));
+        if (!is_one)
+            doctor_check_stop_order(d, cli_text(status, "data"), cli_text(n, "path"));
     }
     if (!knows_disks)
         return;
@@ -520,6 +522,7 @@ int cli_doctor(struct cli_args *a)
     check_limit(&d);
     check_libraries(&d);
     check_programs(&d);
+    doctor_check_settings(&d);
     doctor_check_units(&d);
     r = check_place(&d, a);
     if (r == 0 && !a->json)

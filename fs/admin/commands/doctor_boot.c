@@ -2,6 +2,7 @@
  * order in which they start. Without systemd, the checks of units find nothing. */
 #include "common/os/mount_table.h"
 #include "fs/admin/commands/doctor_impl.h"
+#include "fs/admin/setup/settings_check.h"
 #include "fs/admin/setup/units.h"
 #include "fs/mount/point/mount_unit.h"
 #include <glob.h>
@@ -32,14 +33,47 @@ void doctor_check_fstab(struct doctor *d, const char *node, const char *path)
     if (!mount_table_disk_blocks_boot(path, mount_point))
         return;
     snprintf(remedy, sizeof(remedy),
-             "in /etc/fstab, add nofail,x-systemd.device-timeout=30s to the options of %s",
+             "in /etc/fstab, add nofail,x-systemd.device-timeout=30s,x-systemd.before=" MOUNT_UNIT
+             ".service to the options of %s",
              mount_point);
     doctor_found(d, "fstab", remedy,
                  "if the disk of node %s (%s) dies, the next boot stops in emergency mode", node,
                  mount_point);
 }
 
+/* With nofail, a disk is not ordered before local-fs.target, and so not before any service. */
+void doctor_check_stop_order(struct doctor *d, const char *data, const char *path)
+{
+    char library[MOUNT_UNIT_NAME_BYTES], disk[PATH_MAX], remedy[PATH_MAX + DOCTOR_TEXT_BYTES];
+
+    if (!mount_unit_of_data(data, library) || !mount_table_find_holder(path, disk))
+        return;
+    if (strcmp(disk, "/") == 0 || !unit_property_has(disk, "SourcePath", "/etc/fstab"))
+        return;
+    if (unit_property_has(disk, "Before", library) ||
+        unit_property_has(disk, "Before", "local-fs.target"))
+        return;
+    snprintf(remedy, sizeof(remedy),
+             "in /etc/fstab, add x-systemd.before=%s to the options of %s; then run: sudo "
+             "systemctl daemon-reload",
+             library, disk);
+    doctor_found(d, "stop-order", remedy,
+                 "at shutdown, systemd tries to unmount %s while the library still uses it", disk);
+}
+
 /* ---- units ---- */
+
+static void report_settings_mistake(void *doctor, const char *mistake, const char *remedy)
+{
+    doctor_found(doctor, "settings", remedy, "%s", mistake);
+}
+
+void doctor_check_settings(struct doctor *d)
+{
+    char conf[MACHINE_PATH_BYTES];
+
+    (void)settings_check(machine_config_path(conf, "mount.conf"), report_settings_mistake, d);
+}
 
 /* Append the unit to `stopped` unless it is enabled and running. */
 static void check_unit(const char *unit, char stopped[DOCTOR_TEXT_BYTES])

@@ -20,6 +20,9 @@ void doctor_found(struct doctor *d, const char *check, const char *mend, const c
 /* These two add a finding only for a problem. `path` may also be a URL or a bucket. */
 void doctor_check_system_disk(struct doctor *d, const char *node, const char *path);
 void doctor_check_fstab(struct doctor *d, const char *node, const char *path);
+/* Check that the disk of a node is unmounted after the mount that has this data directory. */
+void doctor_check_stop_order(struct doctor *d, const char *data, const char *path);
+void doctor_check_settings(struct doctor *d);
 void doctor_check_units(struct doctor *d);
 /* Check that container engines start after the mount that has this data directory. */
 void doctor_check_start_order(struct doctor *d, const char *data);

@@ -76,8 +76,8 @@ static void unit_take_option(struct recover_unit *u, const char *name, const cha
 /* Split the next word off, with quotes as systemd reads them in $OPTIONS. NULL: there is none. */
 static char *next_word(char **rest)
 {
-    char *word = *rest + strspn(*rest, " \t");
-    const char *ends = " \t";
+    char *word = *rest + strspn(*rest, " \t\r\n");
+    const char *ends = " \t\r\n";
 
     if (*word == '\0')
         return NULL;

@@ -3,6 +3,7 @@
  *   vstackfs MOUNTPOINT        mounts (a word without '/' is a command: use ./name)
  *   vstackfs COMMAND ...       runs a command (fs/admin/commands/commands.c)
  *   vstackfs --complete ...    lists the words that can follow, for shell completion
+ *   vstackfs --check-settings FILE   reports the mistakes in mount.conf, for its unit
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
  *   vstackfs --guard MNT       child that aborts the connection of a mount
@@ -14,6 +15,7 @@
  * The last six are started by a mount, not by people. */
 #include "common/os/usage.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/setup/settings_check.h"
 #include "fs/mount/daemon/guard.h"
 #include "fs/mount/daemon/link.h"
 #include "fs/mount/daemon/mount.h"
@@ -33,6 +35,8 @@ int main(int argc, char **argv)
         return cli_print_help(NULL) != 0 || argc < 2;
     if (strcmp(argv[1], "--complete") == 0)
         return cli_complete(argc - 2, argv + 2);
+    if (strcmp(argv[1], SETTINGS_CHECK_WORD) == 0 && argc == 3)
+        return settings_check_main(argv[2]);
     if (strcmp(argv[1], LINK_WORKER_WORD) == 0)
         return worker_main(argc - 2, argv + 2);
     if (strcmp(argv[1], "--announcer") == 0)

@@ -42,7 +42,7 @@ static const char *option_value(const char *word, const char *option, char **res
 
     if (strncmp(word, option, len) != 0 || (word[len] != '=' && word[len] != '\0'))
         return NULL;
-    return word[len] == '=' ? word + len + 1 : strtok_r(NULL, " \t", rest);
+    return word[len] == '=' ? word + len + 1 : strtok_r(NULL, " \t\r\n", rest);
 }
 
 static int read_options(struct setup *s)
@@ -53,11 +53,11 @@ static int read_options(struct setup *s)
     (void)unit_setting(s->mount_conf, "OPTIONS", options);
     if (strpbrk(options, "\"'\\$`") != NULL || strlen(options) + 2 > sizeof(s->kept_options))
         return setup_fail(s, -EINVAL,
-                          "OPTIONS in %s is quoted, continued or too long to be rewritten; remove "
+                          "OPTIONS in %s is quoted, or too long to be rewritten; remove "
                           "those options, and add them again afterwards",
                           s->mount_conf);
-    for (char *word = strtok_r(options, " \t", &rest); word != NULL;
-         word = strtok_r(NULL, " \t", &rest)) {
+    for (char *word = strtok_r(options, " \t\r\n", &rest); word != NULL;
+         word = strtok_r(NULL, " \t\r\n", &rest)) {
         const char *key_file = option_value(word, "--key-file", &rest);
 
         if (key_file != NULL)

@@ -11,12 +11,11 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define CONF_BYTES_MAX 65536
-#define OUTPUT_BYTES   16384
-#define UNIT_DIR       "../systemd/system" /* relative to /etc/vstack */
-#define DROP_IN        "[Service]\nProtectHome=tmpfs\nBindPaths=\"-"
-#define PARENTS_MAX    32
-#define STATE_KEY      "STARTED_FOR"
+#define OUTPUT_BYTES 16384
+#define UNIT_DIR     "../systemd/system" /* relative to /etc/vstack */
+#define DROP_IN      "[Service]\nProtectHome=tmpfs\nBindPaths=\"-"
+#define PARENTS_MAX  32
+#define STATE_KEY    "STARTED_FOR"
 
 /* ---- settings ---- */
 
@@ -27,35 +26,23 @@ static const char *next_line(const char *line)
     return *end == '\n' ? end + 1 : end;
 }
 
-static bool line_sets(const char *line, const char *key)
-{
-    line += strspn(line, " \t");
-    return strncmp(line, key, strlen(key)) == 0 && line[strlen(key)] == '=';
-}
-
 bool unit_setting(const char *conf, const char *key, char ret[UNIT_VALUE_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
-    const char *value = NULL;
+    struct env_entry entry;
+    bool is_set = false;
     size_t len;
 
     ret[0] = '\0';
-    if (text_file_load(conf, CONF_BYTES_MAX, &text, &len) < 0)
+    if (text_file_load(conf, UNIT_CONF_BYTES_MAX, &text, &len) < 0)
         return false;
-    for (const char *line = text; *line != '\0'; line = next_line(line))
-        if (line_sets(line, key))
-            value = strchr(line, '=') + 1;
-    if (value == NULL)
-        return false;
-    len = strcspn(value, "\n");
-    while (len > 0 && strchr(" \t\r", value[len - 1]) != NULL)
-        len--;
-    if (len >= 2 && (value[0] == '"' || value[0] == '\'') && value[len - 1] == value[0]) {
-        value++;
-        len -= 2;
+    for (struct env_reader reader = { .rest = text }; env_file_next(&reader, &entry);) {
+        if (strcmp(entry.key, key) != 0)
+            continue;
+        snprintf(ret, UNIT_VALUE_BYTES, "%s", entry.value);
+        is_set = true;
     }
-    snprintf(ret, UNIT_VALUE_BYTES, "%.*s", (int)len, value);
-    return true;
+    return is_set;
 }
 
 bool unit_setting_has(const char *conf, const char *key, const char *text)
@@ -68,6 +55,7 @@ bool unit_setting_has(const char *conf, const char *key, const char *text)
 /* Return `text` with the key set, on the heap; NULL if out of memory. */
 static char *with_setting(const char *text, const char *key, const char *value)
 {
+    struct env_entry entry;
     char *result = NULL;
     bool is_set = false;
     size_t len;
@@ -75,9 +63,9 @@ static char *with_setting(const char *text, const char *key, const char *value)
 
     if (f == NULL)
         return NULL;
-    for (const char *line = text; *line != '\0'; line = next_line(line)) {
-        if (!line_sets(line, key))
-            fprintf(f, "%.*s\n", (int)strcspn(line, "\n"), line);
+    for (struct env_reader reader = { .rest = text }; env_file_next(&reader, &entry);) {
+        if (strcmp(entry.key, key) != 0)
+            fprintf(f, "%.*s\n", (int)entry.text_len, entry.text);
         else if (!is_set)
             is_set = fprintf(f, "%s=\"%s\"\n", key, value) > 0;
     }
@@ -94,7 +82,7 @@ int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES]
     VS_AUTO_FREE char *text = NULL;
     struct stat st = { .st_mode = 0644 };
     size_t len;
-    int r = text_file_load(conf, CONF_BYTES_MAX, &text, &len);
+    int r = text_file_load(conf, UNIT_CONF_BYTES_MAX, &text, &len);
 
     if (r == -ENOENT)
         text = strdup("");
@@ -212,7 +200,7 @@ bool unit_was_started(const char *unit, const char *data)
     size_t len;
 
     snprintf(record, sizeof(record), "/var/lib/vstack-units/%s.service", unit);
-    if (text_file_load(record, CONF_BYTES_MAX, &text, &len) < 0)
+    if (text_file_load(record, UNIT_CONF_BYTES_MAX, &text, &len) < 0)
         return false;
     for (const char *line = text; *line != '\0'; line = next_line(line))
         if (strcspn(line, "\n") == strlen(data) && strncmp(line, data, strlen(data)) == 0)

@@ -6,13 +6,15 @@
 #ifndef VS_FS_ADMIN_SETUP_UNITS_H
 #define VS_FS_ADMIN_SETUP_UNITS_H
 
+#include "common/base/env_file.h"
 #include "common/base/err.h"
 #include "fs/admin/setup/local.h"
 
-#define UNIT_VALUE_BYTES 4096
-#define UNIT_NAME_BYTES  (CLUSTER_ID_BYTES + 16)
-#define MOUNT_UNIT       "vstackfs"
-#define AGENT_UNIT       "vstack-agent"
+#define UNIT_CONF_BYTES_MAX 65536
+#define UNIT_VALUE_BYTES    ENV_VALUE_BYTES
+#define UNIT_NAME_BYTES     (CLUSTER_ID_BYTES + 16)
+#define MOUNT_UNIT          "vstackfs"
+#define AGENT_UNIT          "vstack-agent"
 
 /* Read a value, without its quotes. False: the file or the key is missing, and `ret` is "". */
 bool unit_setting(const char *conf, const char *key, char ret[UNIT_VALUE_BYTES]);

@@ -31,7 +31,7 @@ mkdir "$tree" "$CASE_DIR/usr"
 make_package "$WORK/vstack.deb"
 cp "$(make_video mkv small)" "$WORK/film.mkv"
 make_bytes "$WORK/long" $((64 * MIB))
-cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT/docs/operations/SECURITY.md" "$WORK"
+cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT"/docs/{operations/SECURITY,guide/QUICKSTART}.md "$WORK"
 cd "$tree"
 make_root
 cp -L /etc/os-release etc
@@ -63,4 +63,6 @@ for part in mount cluster end; do
     [ -e "$WORK/said" ] || skip "systemd does not start in a container here: $(tail -n 1 "$CASE_DIR/console")"
     grep -qx "$part: all is well" "$WORK/said" || fail "$part: $(tail -n 40 "$WORK/said")"
 done
+equal "disks that the last shutdown unmounted after the library" \
+    "$(tac "$CASE_DIR/console" | sed -n '0,/Stopped .*V-Stack video library/p' | grep -c 'Unmounting .*/mnt/disk')" 5
 grep ' s: ' "$WORK/said"
