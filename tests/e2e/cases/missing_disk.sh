@@ -87,5 +87,10 @@ vs node add "$D/3" --mount "$MNT"
 vs_refused "remove its line from $DATA/mount-points" node add "$D/4" --mount "$MNT"
 sed -i "\|^$D/4\$|d" "$DATA/mount-points"
 vs node add "$D/4" --mount "$MNT"
+
+# ---- the list as it was released ----
+sed "s|^/mnt|$D|" "$ROOT/tests/released/b0897b25/mount-points" >"$DATA/mount-points"
+mkdir "$D/my disk"
+vs_refused 'my disk was a disk of its own' node add "$D/my disk" --mount "$MNT"
 same "$WORK/video" "$MNT/video"
 vs_umount
