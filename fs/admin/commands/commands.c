@@ -290,7 +290,8 @@ const struct cli_command cli_commands[] = {
       "Restores an unmounted library with --data, or each replica of a stopped cluster with "
       "--into and --id. For videos, see vstackfs trash restore and vstackfs mirror --restore.",
       "vstackfs restore /backup/videos.meta --data /var/lib/vstack",
-      .mix_up_advice = "restore is for a backup of the metadata; for videos, use vstackfs trash restore or vstackfs mirror --restore" },
+      .mix_up_advice = "restore is for a backup of the metadata; for videos, use vstackfs trash "
+                       "restore or vstackfs mirror --restore" },
     { "salvage", "[DIR]...", cli_salvage,
       "--from --into --id --set-aside --dry-run --key-file --json --endpoint --credentials "
       "--region --full", "rebuild the metadata from the nodes alone",

@@ -2,9 +2,9 @@
  * environment. */
 #include "fs/admin/setup/settings_check.h"
 #include "common/base/cleanup.h"
-#include "common/base/env_file.h"
 #include "common/os/conf.h"
 #include "common/os/text_file.h"
+#include "fs/admin/setup/env_file.h"
 #include "fs/admin/setup/units.h"
 #include <stdio.h>
 #include <string.h>

@@ -6,8 +6,8 @@
 #ifndef VS_FS_ADMIN_SETUP_UNITS_H
 #define VS_FS_ADMIN_SETUP_UNITS_H
 
-#include "common/base/env_file.h"
 #include "common/base/err.h"
+#include "fs/admin/setup/env_file.h"
 #include "fs/admin/setup/local.h"
 
 #define UNIT_CONF_BYTES_MAX 65536

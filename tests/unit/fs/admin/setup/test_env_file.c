@@ -1,5 +1,5 @@
 /* The syntax of EnvironmentFile=, as systemd.exec(5) describes it. */
-#include "common/base/env_file.h"
+#include "fs/admin/setup/env_file.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>

@@ -2,7 +2,7 @@
  * ordinary characters.
  *
  * Pure. */
-#include "common/base/env_file.h"
+#include "fs/admin/setup/env_file.h"
 #include "common/base/assert.h"
 #include <string.h>
 

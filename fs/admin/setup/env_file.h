@@ -5,8 +5,8 @@
  * so that it can be reported.
  *
  * Pure. Threads: one for each reader. */
-#ifndef VS_COMMON_BASE_ENV_FILE_H
-#define VS_COMMON_BASE_ENV_FILE_H
+#ifndef VS_FS_ADMIN_SETUP_ENV_FILE_H
+#define VS_FS_ADMIN_SETUP_ENV_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>
