@@ -1,4 +1,4 @@
-"""A real ext4 file system on a loop device, which can lose power, hang, fill up and go back in time."""
+"""A real ext4 or XFS file system on a loop device, which can lose power, hang, fill up and go back in time."""
 import contextlib
 import fcntl
 import os
@@ -6,7 +6,7 @@ import struct
 import subprocess
 import threading
 
-FIFREEZE, FITHAW, EXT4_IOC_SHUTDOWN = 0xC0045877, 0xC0045878, 0x8004587D
+FIFREEZE, FITHAW, FS_IOC_SHUTDOWN = 0xC0045877, 0xC0045878, 0x8004587D
 SHUTDOWN_WITHOUT_FLUSH = 2
 
 
@@ -21,8 +21,8 @@ def copy_image(source, target):
 
 
 class Disk:
-    def __init__(self, directory, name, size, image=None):
-        self.name = name
+    def __init__(self, directory, name, size, image=None, is_xfs=False):
+        self.name, self.is_xfs = name, is_xfs
         self.path = f'{directory}/{name}'
         self.image = image or self.path + '.img'
         self.is_plugged = self.is_full = self.is_frozen = self.has_old_image = False
@@ -30,7 +30,11 @@ class Disk:
         os.mkdir(self.path)
         with open(self.image, 'wb') as image:
             image.truncate(size)
-        run('mkfs.ext4', '-q', '-m0', '-N4096', '-Jsize=4', '-Enodiscard,lazy_journal_init=1', self.image)
+        if is_xfs:
+            run('mkfs.xfs', '-q', '-s', 'size=4096', self.image)
+            self.renew_image()  # The zeros of its log become a hole.
+        else:
+            run('mkfs.ext4', '-q', '-m0', '-N4096', '-Jsize=4', '-Enodiscard,lazy_journal_init=1', self.image)
         self.plug()
 
     def ioctl(self, request, argument=0):
@@ -41,16 +45,18 @@ class Disk:
             os.close(fd)
 
     def plug(self):
-        run('mount', '-o', 'loop,noinit_itable', self.image, self.path)
-        self.is_plugged = True
+        run('mount', '-o', 'loop,nouuid' if self.is_xfs else 'loop,noinit_itable', self.image, self.path)
+        self.is_plugged = self.has_power = True
 
     def cut_power(self):
         """Lose all that was not synced, and fail all further I/O."""
         self.thaw()
-        self.ioctl(EXT4_IOC_SHUTDOWN, SHUTDOWN_WITHOUT_FLUSH)
+        if self.has_power:
+            self.ioctl(FS_IOC_SHUTDOWN, SHUTDOWN_WITHOUT_FLUSH)
+        self.has_power = False
 
     def detach(self):
-        run('umount', '--lazy', self.path)
+        run('umount', '--lazy', '--no-canonicalize', self.path)
         self.is_plugged = False
 
     def unplug(self):

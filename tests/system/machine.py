@@ -133,7 +133,7 @@ class Machine:
 
     def new_disk(self):
         self.disks_made += 1
-        self.disks.append(Disk(self.directory, f'disk{self.disks_made}', GIB))
+        self.disks.append(Disk(self.directory, f'disk{self.disks_made}', GIB, is_xfs=self.disks_made % 2 == 0))
         return self.disks[-1]
 
     def erase(self, disk):
