@@ -280,6 +280,10 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
                          is_bucket ? "the bucket of node %s has reached its quota"
                                    : "the disk of node %s is full",
                          cli_text(n, "id"));
+        else if (vs_json_get(n, "hidden_by") != NULL)
+            doctor_found(d, "stores", "unmount that disk, as above",
+                         "node %s is hidden by the disk on %s", cli_text(n, "id"),
+                         cli_text(n, "hidden_by"));
         else if (strcmp(cli_text(n, "state"), "down") == 0)
             doctor_found(d, "stores", "bring it back, or replace it, as above", "node %s is down",
                          cli_text(n, "id"));
