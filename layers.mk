@@ -10,6 +10,12 @@ ROOMS += fs/mount/daemon
 # Cluster management: starting and stopping daemons, membership and certificates
 ROOMS += fs/admin/cluster
 
+# The setup of a single machine: its questions, its plan, and a step for each part
+ROOMS += fs/admin/standalone
+
+# The machine's physical disks: listing them, formatting blank ones, and mounting them
+ROOMS += fs/admin/disks
+
 # One machine of a cluster: the list of machines, and the certificates, settings and units that follow from it; recovery from the loss of all replicas
 ROOMS += fs/admin/setup
 

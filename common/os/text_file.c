@@ -93,7 +93,17 @@ static int sync_parent(const char *path)
     return fd < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
+int text_file_remove(const char *path)
+{
+    return unlink(path) < 0 ? -errno : sync_parent(path);
+}
+
 int text_file_save(const char *path, const char *text, mode_t mode)
+{
+    return text_file_save_bytes(path, text, strlen(text), mode);
+}
+
+int text_file_save_bytes(const char *path, const void *bytes, size_t len, mode_t mode)
 {
     VS_AUTO_FREE char *fresh = NULL;
     VS_AUTO_FD int fd = -1;
@@ -104,7 +114,7 @@ int text_file_save(const char *path, const char *text, mode_t mode)
         return -ENOMEM;
     }
     fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
-    r = fd < 0 ? -errno : fd_write_all(fd, text, strlen(text));
+    r = fd < 0 ? -errno : fd_write_all(fd, bytes, len);
     if (r == 0 && fsync(fd) < 0)
         r = -errno;
     if (r == 0 && rename(fresh, path) < 0)

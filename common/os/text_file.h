@@ -20,6 +20,9 @@ int text_file_load(const char *path, size_t bytes_max, char **ret_text, size_t *
 /* Replace the file; the new text is durable when this returns 0. `mode` is the file's permissions
  * afterwards, also if it existed. */
 int text_file_save(const char *path, const char *text, mode_t mode);
+int text_file_save_bytes(const char *path, const void *bytes, size_t len, mode_t mode);
+/* Remove the file durably. */
+int text_file_remove(const char *path);
 
 /* Get what differs after a file was written or replaced; all of it is 0 if there is none. */
 struct text_file_stamp {

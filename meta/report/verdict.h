@@ -47,6 +47,7 @@ struct verdict_facts {
     const char *data_dir;     /* of the mount */
     const char *cluster_file; /* path of cluster.json */
     bool has_other_mounts;    /* on this machine, so that commands need --mount */
+    bool has_managed_disks;   /* `vstackfs setup` has formatted and mounted them */
     bool is_cluster;          /* the nodes are processes */
     bool is_local_cluster;    /* `vstackfs up` manages them, in the directory of cluster_file */
 

@@ -112,9 +112,14 @@ void verdict_remedy_add_disk(const struct verdict_facts *f, struct problem_list 
 {
     char path[VERDICT_PATH_BYTES];
 
-    propose_disk_path(f, path);
-    problem_add_remedy(p, "%s mount an empty disk at %s, and run:", lead, path);
-    problem_add_command(p, "vstackfs node add %s", path);
+    if (f->has_managed_disks) {
+        problem_add_remedy(p, "%s connect a new disk, and run:", lead);
+        problem_add_command(p, "vstackfs node add");
+    } else {
+        propose_disk_path(f, path);
+        problem_add_remedy(p, "%s mount an empty disk at %s, and run:", lead, path);
+        problem_add_command(p, "vstackfs node add %s", path);
+    }
     verdict_add_library_option(f, p);
     problem_set_action(p, "add", NULL);
 }
@@ -125,6 +130,11 @@ void verdict_remedy_replace_disk(const struct verdict_facts *f, struct problem_l
     const bool may_be_elsewhere = f->is_cluster && !f->is_local_cluster;
     char path[VERDICT_PATH_BYTES] = "";
 
+    if (f->has_managed_disks) {
+        problem_add_remedy(p, "%s connect a new disk, and run:", lead);
+        verdict_add_node_command(f, p, "replace", text_of(node, "id"));
+        return;
+    }
     /* The directory of a daemon stays reserved until its node is removed. */
     if (!f->is_cluster)
         find_disk_path(node, path);
@@ -192,6 +202,8 @@ void verdict_remedy_return_nodes(const struct verdict_facts *f, struct problem_l
         problem_add_remedy(p, "Check the network, the credentials and the object store.");
     } else if (hidden_count > 0) {
         problem_add_remedy(p, "Check the power and cables of the others, and mount them again.");
+    } else if (f->has_managed_disks) {
+        problem_add_remedy(p, "Check the power and cables, and then restart this machine.");
     } else if (down->count == 1) {
         problem_add_remedy(p, "If it was unplugged, mount it again.");
     } else {

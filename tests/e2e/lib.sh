@@ -14,6 +14,7 @@
 set -Eeuo pipefail
 export LC_ALL=C.UTF-8 TZ=UTC PYTHONDONTWRITEBYTECODE=1
 export PATH="/usr/sbin:/usr/bin:/sbin:/bin:$PATH" # the programs of the packages first
+export VSTACK_TEST_DISKS='' # No command sees a disk of this machine (fs/admin/disks/list.h).
 umask 022
 
 ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")

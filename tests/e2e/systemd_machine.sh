@@ -361,7 +361,7 @@ check_stop_order() {
     rm /etc/systemd/system-generators/systemd-fstab-generator
     systemctl daemon-reload
     doctor_finds 'add x-systemd.before=vstackfs.service to the options of /mnt/disk3'
-    sed -i "s/ nofail / $(awk '/^UUID=/ { print $4 }' "$WORK/QUICKSTART.md") /" /etc/fstab
+    sed -i "s/ nofail / $(awk '/^UUID=/ { print $4 }' "$WORK/BY_HAND.md") /" /etc/fstab
     systemctl daemon-reload
     refute doctor_finds stop-order
 }

@@ -7,6 +7,8 @@
     key=TEXT       press these keys
     size=COLSxROWS change the size of the window, which begins as 100x30
     make=FILE      make an empty file, for which others wait
+    run=COMMAND    run a shell command while the program waits
+    log=FILE       at the end, write all that the terminal has shown to FILE
 
 Afterwards the settings of the terminal must be what they were, and the first page must be shown."""
 
@@ -15,6 +17,7 @@ import os
 import pty
 import select
 import struct
+import subprocess
 import sys
 import termios
 import time
@@ -78,6 +81,7 @@ class Terminal:
 def main():
     at = sys.argv.index("--")
     t = Terminal(sys.argv[at + 1:])
+    log = os.devnull
     for step in sys.argv[1:at]:
         what, text = step.split("=", 1)
         if what == "see":
@@ -86,9 +90,15 @@ def main():
             os.write(t.fd, text.encode().decode("unicode_escape").encode())
         elif what == "size":
             resize(t.fd, text)
+        elif what == "run":
+            subprocess.run(["bash", "-ec", text], check=True)
+        elif what == "log":
+            log = text
         else:
             open(text, "w").close()
     code = t.end()
+    with open(log, "wb") as f:
+        f.write(t.all.replace(b"\r", b""))
     sys.stdout.buffer.write(t.seen)
     sys.exit(code)
 

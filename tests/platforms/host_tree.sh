@@ -14,15 +14,6 @@ host=$cache/host-$(sha256sum <<<"$dependencies" | cut -c 1-8)
 root=$host/root
 image=$host/image
 
-in_root() {
-    # shellcheck disable=SC2016  # expanded by the inner shell
-    unshare --mount --pid --fork --kill-child sh -ec '
-        mount -t proc proc "$0/proc"
-        mount --rbind /dev "$0/dev"
-        exec chroot "$0" env DEBIAN_FRONTEND=noninteractive "$@"' "$root" "$@" >>"$root.log" 2>&1 ||
-        die "$1 failed: $(tail -n 3 "$root.log")"
-}
-
 create_image() {
     cp -a "$root" "$image"
     in_root apt-get clean

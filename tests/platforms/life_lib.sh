@@ -37,7 +37,7 @@ typed() {
 
 # The options of a disk in /etc/fstab, as the quick start gives them.
 manual_fstab_options() {
-    awk '$1 ~ /^UUID=/ { print $4 }' /case/source/docs/guide/QUICKSTART.md
+    awk '$1 ~ /^UUID=/ { print $4 }' /case/source/docs/guide/BY_HAND.md
 }
 
 # install_disk NAME MOUNT_POINT OPTIONS

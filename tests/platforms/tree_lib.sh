@@ -30,3 +30,13 @@ create_tree() {
     printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
     touch "$root/created"
 }
+
+# in_root COMMAND...: run it in the tree $root.
+in_root() {
+    # shellcheck disable=SC2016  # expanded by the inner shell
+    unshare --mount --pid --fork --kill-child sh -ec '
+        mount -t proc proc "$0/proc"
+        mount --rbind /dev "$0/dev"
+        exec chroot "$0" env DEBIAN_FRONTEND=noninteractive "$@"' "$root" "$@" >>"$root.log" 2>&1 ||
+        die "$1 failed: $(tail -n 3 "$root.log")"
+}

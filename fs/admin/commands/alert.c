@@ -24,9 +24,12 @@ static bool is_pending(const struct vs_json *receivers)
 
 static int print_results(const struct cli_args *a, const struct vs_json *receivers)
 {
+    const bool is_silent_unit = vs_json_count(receivers) == 0 && mount_unit_has_mount(a->mount);
     int code = 0;
 
-    if (vs_json_count(receivers) == 0 && mount_unit_has_mount(a->mount))
+    if (is_silent_unit && access(MOUNT_UNIT_ANSWERS, F_OK) == 0)
+        return cli_fail("%s sends no alerts; to give it an address, run: vstackfs setup", a->mount);
+    if (is_silent_unit)
         return cli_fail("%s sends no alerts; add --alert-command PROGRAM or --alert-url-file FILE "
                         "to OPTIONS in " MOUNT_UNIT_CONF ", and run " MOUNT_UNIT_RESTART,
                         a->mount);

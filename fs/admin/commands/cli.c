@@ -135,7 +135,9 @@ static bool parse_options(const struct cli_command *top, const struct cli_comman
             add_options(&s, c, other->options, false);
     if (!c->is_strict)
         add_options(&s, c, "--json --force --mount", false);
-    *a = (struct cli_args){ .metas = CLI_NOT_GIVEN, .seed = CLI_NOT_GIVEN };
+    *a = (struct cli_args){ .metas = CLI_NOT_GIVEN,
+                            .seed = CLI_NOT_GIVEN,
+                            .mirror_hour = CLI_NOT_GIVEN };
     return vs_conf_parse(&s.command, a, argc - 1, argv + 1, why) == 0 || !cli_fail("%s", why);
 }
 

@@ -11,6 +11,9 @@
     "Exit status:\n0\tNo problems.\n1\tThe check could not run; the reason is on standard "        \
     "error.\n"                                                                                     \
     "3\t" three "\n"
+#define BLANK_DISK                                                                                 \
+    "DIR may also be the device of a blank disk, which is formatted and mounted. Without DIR, "    \
+    "the command lists the disks and asks."
 #define HEALTH_CODES                                                                               \
     CHECK_CODES("Degraded: all files are readable, but action is needed.")                         \
     "4\tLost or down: some files cannot be read."
@@ -18,8 +21,27 @@
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"
 /* clang-format off */
 const struct cli_command cli_commands[] = {
-    { "mount", "", NULL, "", "mount a library, or create one", .task = "Mounting",
-      .own = &mount_command },
+    { "setup", "[MOUNTPOINT]", cli_setup,
+      "--disk --mirror --mirror-hour --encrypt --key-file --alert-url-file --user --password-file "
+      "--data --dry-run --yes --address --name --no-mount --force",
+      "set up this machine, or the first one of a cluster",
+      "Lists the disks, asks, and shows its plan. It then formats the blank disks that you chose, "
+      "and sets up the library (by default on /mnt/videos), a Samba share, the web page, alerts "
+      "and a nightly mirror. Run it again to change an answer, or after an interruption; it keeps "
+      "the files that you have edited.\n\n"
+      "Only a disk that reads as zeros is formatted, and no option overrides that. To reuse "
+      "another, copy its files off, and give it an empty XFS or ext4 file system with the label "
+      "vstack; /usr/share/doc/vstack/docs/guide/SETUP.md shows how.\n\n"
+      "With --address it creates a cluster instead: certificates, a metadata replica, a node for "
+      "each disk, and the mount. An existing library in --data is converted in place. See "
+      "DEPLOYMENT.md.",
+      "vstackfs setup\n"
+      "vstackfs setup --dry-run --disk /dev/sdb --disk /dev/sdc --disk /dev/sdd\n"
+      "vstackfs setup --address alpha --disk /srv/disk1 --disk /srv/disk2",
+      "Exit status:\n0\tEverything is set up.\n1\tFailure; the reason is on standard error.\n"
+      "3\tOn one machine: the library is not ok, or has to be recovered first.",
+      .task = "Mounting" },
+    { "mount", "", NULL, "", "mount a library, or create one", .own = &mount_command },
     { "umount", "MOUNT", cli_umount, "--force", "unmount a library",
       "Unmounts, and waits until all data is on the disks.",
       "vstackfs umount /mnt/videos" },
@@ -130,19 +152,23 @@ const struct cli_command cli_commands[] = {
       "A node is one disk or bucket; vstackfs nodes lists the IDs. DIR is an empty directory, "
       "or s3://BUCKET/PREFIX with --endpoint.",
       "vstackfs node add /srv/disk6" },
-    { "node add", "DIR", cli_node_add,
-      "--domain --endpoint --credentials --region --size --mount --cluster",
+    { "node add", "[DIR]", cli_node_add,
+      "--domain --endpoint --credentials --region --size --yes --mount --cluster",
       "add a node",
       "Creates a node in DIR, an empty directory or s3://BUCKET/PREFIX. New videos use it at "
-      "once. In a cluster that setup created, MACHINE:DIR names a directory on another machine.",
+      "once. In a cluster that setup created, MACHINE:DIR names a directory on another machine. "
+      BLANK_DISK,
+      "vstackfs node add\n"
       "vstackfs node add /srv/disk6\n"
       "vstackfs node add beta:/srv/disk3" },
-    { "node replace", "ID DIR", cli_node_replace,
-      "--domain --endpoint --credentials --region --size --give-up-files --wait --mount --cluster",
+    { "node replace", "ID [DIR]", cli_node_replace,
+      "--domain --endpoint --credentials --region --size --give-up-files --wait --yes "
+      "--mount --cluster",
       "replace a failed node",
       "Replaces node ID with a new node in DIR, an empty directory or s3://BUCKET/PREFIX. Its "
       "fragments are rebuilt in the background; vstackfs status shows the progress. In a cluster "
-      "that setup created, DIR may be MACHINE:DIR.",
+      "that setup created, DIR may be MACHINE:DIR. " BLANK_DISK,
+      "vstackfs node replace n3\n"
       "vstackfs node replace n3 /srv/new-disk" },
     { "node drain", "ID", cli_node_drain, "--wait --mount --cluster", "move all data off a node",
       "Stops writes to the node, and moves its fragments to the others.",
@@ -321,20 +347,14 @@ const struct cli_command cli_commands[] = {
       "last key cannot be removed. Earlier backups still open with a removed key.",
       "vstackfs key remove 1 --key-file new.key" },
 
-    { "setup", "[MOUNTPOINT]", cli_setup,
-      "--address --disk --name --data --encrypt --key-file --no-mount --force",
-      "set up the first machine of a cluster",
-      "Creates the certificates and settings, starts a metadata replica and a node for each disk "
-      "under systemd, and mounts the library, by default on /mnt/videos. An existing library in "
-      "--data is converted in place. After an interruption, run it again. See DEPLOYMENT.md.",
-      "vstackfs setup --address alpha --disk /srv/disk1 --disk /srv/disk2", .task = "Clusters" },
     { "invite", "NAME", cli_invite, "--valid", "invite another machine",
       "Prints an invitation for the storage machine NAME, for client/NAME, or for the read-only "
       "viewer/NAME. It is a secret, and can be used once, by default within an hour.",
       "vstackfs invite beta\n"
-      "vstackfs invite client/laptop --valid 10m", .is_strict = true },
+      "vstackfs invite client/laptop --valid 10m", .is_strict = true, .task = "Clusters" },
     { "join", "INVITATION [MOUNTPOINT]", cli_join,
-      "--address --disk --data --key-file --no-mount --force", "add this machine to a cluster",
+      "--address --disk --data --key-file --no-mount --force --yes",
+      "add this machine to a cluster",
       "Sets up this machine with an invitation, which is a file, or - for standard input. A "
       "storage machine needs --address and --disk. With the third, the metadata gets three "
       "replicas. After an interruption, run it again.",

@@ -4,6 +4,7 @@
 #include "fs/admin/commands/doctor_impl.h"
 #include "fs/admin/setup/settings_check.h"
 #include "fs/admin/setup/units.h"
+#include "fs/admin/standalone/standalone.h"
 #include "fs/mount/point/mount_unit.h"
 #include <glob.h>
 #include <stdio.h>
@@ -70,9 +71,12 @@ static void report_settings_mistake(void *doctor, const char *mistake, const cha
 
 void doctor_check_settings(struct doctor *d)
 {
-    char conf[MACHINE_PATH_BYTES];
+    char conf[MACHINE_PATH_BYTES], steps[STANDALONE_NAMES_BYTES];
 
     (void)settings_check(machine_config_path(conf, "mount.conf"), report_settings_mistake, d);
+    if (standalone_find_differences(steps))
+        doctor_found(d, "setup", "sudo vstackfs setup",
+                     "these parts of the setup are missing or unfinished: %s", steps);
 }
 
 /* Append the unit to `stopped` unless it is enabled and running. */

@@ -18,8 +18,8 @@ static const struct cli_command overview = {
 
 static void print_common_commands(FILE *out)
 {
-    static const char *const names[] = { "status", "import", "safe", "df",     "trash",
-                                         "undo",   "mirror", "node", "doctor", "recover" };
+    static const char *const names[] = { "setup", "status", "import", "safe",   "trash",
+                                         "undo",  "mirror", "node",   "doctor", "recover" };
 
     fputs("Common commands:\n", out);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)

@@ -7,6 +7,8 @@
 #include "fs/admin/cluster/node_faults.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
+#include "fs/admin/disks/choice.h"
+#include "fs/admin/disks/operand.h"
 #include "fs/admin/setup/units.h"
 #include "fs/admin/support/shown.h"
 #include "fs/mount/start/store.h"
@@ -316,14 +318,45 @@ static int create_node(const struct cli_args *a, const char *name, const char *p
     return a->wait ? work_wait_node(a, WORK_REPLACE, node.name) : 0;
 }
 
+/* The same, where `operand` may also be a device, or NULL to ask for one. */
+static int create_node_on_disk(const struct cli_args *a, const char *name, const char *operand)
+{
+    char purpose[CLI_NAME_BYTES * 2] = "add it to the library";
+    struct disk_operands disk = { .purpose = purpose, .is_confirmed = a->yes };
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+    const struct vs_json *old = NULL;
+    int code;
+
+    if (operand != NULL && !disk_choice_is_device(operand))
+        return create_node(a, name, operand);
+    if (cli_read_state(a, &status) != 0)
+        return 1;
+    if (name != NULL) {
+        old = shown_node(status, name);
+        if (old == NULL)
+            return cli_fail("there is no node %s; `vstackfs nodes` lists them", name);
+        snprintf(purpose, sizeof(purpose), "rebuild %.*s on it", CLI_NAME_BYTES, name);
+    }
+    if (operand == NULL)
+        code = disk_operands_ask(&disk, &operand);
+    else
+        code = disk_operands_resolve(&disk, &operand, 1);
+    if (code == 0)
+        code = create_node(a, name, operand);
+    if (code == 0 && old != NULL && !a->wait)
+        puts("Keep the old disk until `vstackfs status` says ok.");
+    free(disk.list);
+    return code;
+}
+
 int cli_node_add(struct cli_args *a)
 {
-    return create_node(a, NULL, a->rest[0]);
+    return create_node_on_disk(a, NULL, a->rest[0]);
 }
 
 int cli_node_replace(struct cli_args *a)
 {
-    return create_node(a, a->rest[0], a->rest[1]);
+    return create_node_on_disk(a, a->rest[0], a->rest[1]);
 }
 
 int cli_node_drain(struct cli_args *a)

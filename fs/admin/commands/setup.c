@@ -1,11 +1,14 @@
-/* vstackfs setup, invite, join and agent: a cluster on several machines (fs/admin/setup). */
+/* vstackfs setup, invite, join and agent: a cluster on several machines (fs/admin/setup), or
+ * one machine by itself (fs/admin/standalone). */
 #include "fs/admin/setup/setup.h"
 #include "common/base/cleanup.h"
 #include "common/cluster/x509.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/disks/operand.h"
 #include "fs/admin/setup/agent.h"
 #include "fs/admin/setup/enroll.h"
 #include "fs/admin/setup/local.h"
+#include "fs/admin/standalone/standalone.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -27,16 +30,47 @@ static struct setup_request request_of(const struct cli_args *a, int mountpoint_
     };
 }
 
+/* On a machine of a cluster, setup is repeated without --address. */
+static bool is_for_cluster(const struct cli_args *a)
+{
+    char path[MACHINE_PATH_BYTES];
+
+    return a->address != NULL || access(machine_config_path(path, "machine.json"), F_OK) == 0;
+}
+
+static bool has_standalone_option(const struct cli_args *a)
+{
+    const bool has_mirror = a->mirror != NULL || a->mirror_hour != CLI_NOT_GIVEN;
+    const bool has_user = a->user != NULL || a->password_file != NULL;
+
+    return has_mirror || has_user || a->alert_url_file != NULL || a->dry_run;
+}
+
 int cli_setup(struct cli_args *a)
 {
+    struct disk_operands disks = { .purpose = "set up the cluster", .is_confirmed = a->yes };
     const struct setup_request request = request_of(a, 0);
     char why[VS_WHY_BYTES];
+    int code;
 
-    return setup_first(&request, why) < 0 ? cli_fail("%s", why) : 0;
+    if (!is_for_cluster(a) && (a->name != NULL || a->no_mount || a->force))
+        return cli_fail(
+            "--name, --no-mount and --force are only for a cluster; for that, give --address");
+    if (!is_for_cluster(a))
+        return standalone_setup(a);
+    if (has_standalone_option(a))
+        return cli_fail("a cluster's setup has no --dry-run, and no options for a mirror, alerts "
+                        "or a user; nothing was changed");
+    code = disk_operands_resolve(&disks, a->disks, a->disk_count);
+    if (code == 0 && setup_first(&request, why) < 0)
+        code = cli_fail("%s", why);
+    free(disks.list);
+    return code;
 }
 
 int cli_join(struct cli_args *a)
 {
+    struct disk_operands disks = { .purpose = "join the cluster", .is_confirmed = a->yes };
     const struct setup_request request = request_of(a, 1);
     VS_AUTO_FREE struct invitation *i = calloc(1, sizeof(*i));
     char why[VS_WHY_BYTES] = "out of memory";
@@ -44,9 +78,12 @@ int cli_join(struct cli_args *a)
 
     if (i == NULL || enroll_load(a->rest[0], i, why) < 0)
         return cli_fail("%s", why);
-    r = setup_join(&request, i, why);
+    r = disk_operands_resolve(&disks, a->disks, a->disk_count);
+    if (r == 0 && setup_join(&request, i, why) < 0)
+        r = cli_fail("%s", why);
     invitation_close(i);
-    return r < 0 ? cli_fail("%s", why) : 0;
+    free(disks.list);
+    return r;
 }
 
 /* Set the member from NAME, client/NAME or viewer/NAME. */

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #define LOCAL_BYTES_MAX 4096
 
@@ -81,6 +82,35 @@ int machine_save_text(const char *path, const char *text, unsigned mode, char wh
     if (r < 0)
         return vs_explain(r, why, "cannot write %s: %s", path, vs_err_text(r));
     return 0;
+}
+
+int machine_append_text(const char *path, const char *lines, char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *target = realpath(path, NULL), *before = NULL;
+    const char *missing_newline;
+    mode_t old_umask;
+    struct stat st;
+    char *after;
+    size_t len;
+    int r;
+
+    if (target == NULL && errno == ENOENT)
+        return machine_save_text(path, lines, 0644, why);
+    if (target == NULL || stat(target, &st) < 0)
+        return vs_explain(-EIO, why, "cannot read %s: %s", path, strerror(errno));
+    r = text_file_load(target, MACHINE_FILE_BYTES_MAX, &before, &len);
+    if (r == 0 && strlen(before) != len) /* Saving would drop what follows the NUL. */
+        r = -EILSEQ;
+    if (r < 0)
+        return vs_explain(r, why, "cannot read %s: %s", path, vs_err_text(r));
+    missing_newline = len > 0 && before[len - 1] != '\n' ? "\n" : "";
+    if (asprintf(&after, "%s%s%s", before, missing_newline, lines) < 0)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    old_umask = umask(0);
+    r = machine_save_text(target, after, st.st_mode & 0777, why);
+    umask(old_umask);
+    free(after);
+    return r;
 }
 
 int machine_save_member_file(const char *dir, const char *name, const char *text,

@@ -14,8 +14,9 @@
 #include "common/base/err.h"
 #include "fs/admin/setup/list.h"
 
-#define MACHINE_PATH_BYTES 1024
-#define MACHINE_USER       "vstack" /* runs the nodes and replicas */
+#define MACHINE_PATH_BYTES     1024
+#define MACHINE_FILE_BYTES_MAX (1u << 20) /* of /etc/fstab and the like */
+#define MACHINE_USER           "vstack"   /* runs the nodes and replicas */
 
 struct machine_local {
     char name[MACHINE_NAME_BYTES];
@@ -57,6 +58,8 @@ int machine_load_cluster(struct cluster_json *ret, char why[VS_WHY_BYTES]);
 
 /* Replace a file atomically, unless it already has this text. */
 int machine_save_text(const char *path, const char *text, unsigned mode, char why[VS_WHY_BYTES]);
+/* Add lines to a file of the system, atomically. It keeps its mode, and a link to it stays. */
+int machine_append_text(const char *path, const char *lines, char why[VS_WHY_BYTES]);
 /* Replace a public file in a member's certificate directory. It is renamed into place, because
  * root must not write in a directory that belongs to a daemon's user. Needs machine_lock(). */
 int machine_save_member_file(const char *dir, const char *name, const char *text,

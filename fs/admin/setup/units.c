@@ -3,16 +3,14 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/text_file.h"
+#include "fs/admin/setup/program.h"
 #include "fs/mount/start/path.h"
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #define OUTPUT_BYTES 16384
-#define UNIT_DIR     "../systemd/system" /* relative to /etc/vstack */
 #define DROP_IN      "[Service]\nProtectHome=tmpfs\nBindPaths=\"-"
 #define PARENTS_MAX  32
 #define STATE_KEY    "STARTED_FOR"
@@ -52,6 +50,17 @@ bool unit_setting_has(const char *conf, const char *key, const char *text)
     return unit_setting(conf, key, value) && strstr(value, text) != NULL;
 }
 
+static void print_setting(FILE *f, const char *key, const char *value)
+{
+    fprintf(f, "%s=\"", key);
+    for (; *value != '\0'; value++) {
+        if (strchr("\"\\`$", *value) != NULL)
+            fputc('\\', f);
+        fputc(*value, f);
+    }
+    fputs("\"\n", f);
+}
+
 /* Return `text` with the key set, on the heap; NULL if out of memory. */
 static char *with_setting(const char *text, const char *key, const char *value)
 {
@@ -67,10 +76,11 @@ static char *with_setting(const char *text, const char *key, const char *value)
         if (strcmp(entry.key, key) != 0)
             fprintf(f, "%.*s\n", (int)entry.text_len, entry.text);
         else if (!is_set)
-            is_set = fprintf(f, "%s=\"%s\"\n", key, value) > 0;
+            print_setting(f, key, value);
+        is_set = is_set || strcmp(entry.key, key) == 0;
     }
     if (!is_set)
-        fprintf(f, "%s=\"%s\"\n", key, value);
+        print_setting(f, key, value);
     if (fclose(f) == 0)
         return result;
     free(result);
@@ -98,43 +108,20 @@ int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES]
 
 /* ---- systemctl ---- */
 
-static int spawn(const char *const argv[], int output_fd, pid_t *ret)
-{
-    posix_spawn_file_actions_t actions;
-    int r = posix_spawn_file_actions_init(&actions);
-
-    if (r != 0)
-        return -r;
-    r = posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    if (r == 0)
-        r = posix_spawn_file_actions_adddup2(&actions, output_fd, STDOUT_FILENO);
-    if (r == 0)
-        r = posix_spawn_file_actions_adddup2(&actions, output_fd, STDERR_FILENO);
-    if (r == 0)
-        r = posix_spawnp(ret, argv[0], &actions, NULL, (char *const *)argv, environ);
-    posix_spawn_file_actions_destroy(&actions);
-    return -r;
-}
-
-/* Run a program from PATH. `output` gets what it printed, or why it could not be run. */
+/* `output` gets what the program printed, or why it failed. */
 static int run(const char *const argv[], char output[OUTPUT_BYTES])
 {
-    int fds[2], status = 0, r = pipe2(fds, O_CLOEXEC) < 0 ? -errno : 0;
-    ssize_t len = 0;
-    pid_t pid = 0;
+    VS_AUTO_FREE char *printed = NULL;
+    const int r = program_run(argv, NULL, &printed, output);
 
-    if (r == 0) {
-        r = spawn(argv, fds[1], &pid);
-        close(fds[1]);
-        len = r == 0 ? fd_read_all(fds[0], output, OUTPUT_BYTES - 1) : 0;
-        close(fds[0]);
-    }
-    if (r < 0)
-        return vs_explain(r, output, "%s", vs_err_text(r));
-    while (len > 0 && output[len - 1] == '\n')
-        len--;
-    output[len > 0 ? len : 0] = '\0';
-    return TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid && status == 0 ? 0 : -ECHILD;
+    if (printed != NULL)
+        snprintf(output, OUTPUT_BYTES, "%s", printed);
+    return r;
+}
+
+int unit_reload_all(char why[VS_WHY_BYTES])
+{
+    return program_run(PROGRAM_ARGV("systemctl", "daemon-reload"), NULL, NULL, why);
 }
 
 int unit_control(const char *verb, const char *flag, const char *unit, char why[VS_WHY_BYTES])
@@ -143,7 +130,7 @@ int unit_control(const char *verb, const char *flag, const char *unit, char why[
     char output[OUTPUT_BYTES];
     int r = run(argv, output);
 
-    return r < 0 ? vs_explain(r, why, "systemctl %s %s failed: %.600s", verb, unit, output) : 0;
+    return r < 0 ? vs_explain(r, why, "cannot %s %s: %.600s", verb, unit, output) : 0;
 }
 
 bool unit_last_error(const char *unit, char ret[VS_WHY_BYTES])

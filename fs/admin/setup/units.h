@@ -13,6 +13,7 @@
 #define UNIT_CONF_BYTES_MAX 65536
 #define UNIT_VALUE_BYTES    ENV_VALUE_BYTES
 #define UNIT_NAME_BYTES     (CLUSTER_ID_BYTES + 16)
+#define UNIT_DIR            "../systemd/system" /* relative to /etc/vstack */
 #define MOUNT_UNIT          "vstackfs"
 #define AGENT_UNIT          "vstack-agent"
 
@@ -23,6 +24,8 @@ bool unit_setting_has(const char *conf, const char *key, const char *text);
 /* Set values. `pairs` is key, value, key, value, ..., NULL. */
 int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES]);
 
+/* Make systemd read the units and /etc/fstab again. */
+int unit_reload_all(char why[VS_WHY_BYTES]);
 /* Run `systemctl VERB [FLAG] UNIT`. `flag` may be NULL. */
 int unit_control(const char *verb, const char *flag, const char *unit, char why[VS_WHY_BYTES]);
 /* Enable and start a unit, and wait until it is ready. On failure `why` quotes its log. */

@@ -4,6 +4,7 @@
 #include "common/base/shell_word.h"
 #include "common/cluster/file.h"
 #include "fs/admin/support/cluster_view.h"
+#include "fs/admin/support/question.h"
 #include "fs/admin/terminal/lines.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
@@ -401,12 +402,5 @@ bool cli_can_ask(void)
 
 bool cli_confirm(void)
 {
-    char answer[16];
-
-    fflush(stdout);
-    fputs("Continue? [y/N] ", stderr);
-    if (fgets(answer, sizeof(answer), stdin) == NULL)
-        return false;
-    answer[strcspn(answer, "\n")] = '\0';
-    return strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0;
+    return question_confirm("Continue?");
 }

@@ -7,8 +7,9 @@
 #include "node/disk/scrub_schedule.h"
 #include <string.h>
 
-#define AT(field) CONF_FIELD(struct cli_args, field)
-#define DATA_HELP "Directory for the metadata. Default: DATA in /etc/vstack/mount.conf."
+#define AT(field)   CONF_FIELD(struct cli_args, field)
+#define FORMAT_HELP "Do not ask before formatting a blank disk that is named."
+#define DATA_HELP   "Directory for the metadata. Default: DATA in /etc/vstack/mount.conf."
 
 /* Check the value as vstack-node will, and keep its text. */
 static int set_scrub_option(const struct conf_value *v)
@@ -95,6 +96,10 @@ static const struct conf_option options[] = {
     { "--yes", conf_switch, AT(yes), "Accept that rs:K+1 survives only one failed disk.",
       .command = "redundancy" },
     { "--yes", conf_switch, AT(yes), "Carry out the plan without asking.", .command = "recover" },
+    { "--yes", conf_switch, AT(yes), "Ask nothing. Only the named disks are used.",
+      .command = "setup" },
+    { "--yes", conf_switch, AT(yes), FORMAT_HELP, .command = "join" },
+    { "--yes", conf_switch, AT(yes), FORMAT_HELP, .command = "node" },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
     { "--give-up-files", conf_switch, AT(give_up_files),
       "Go ahead even if files cannot be read without the removed disks. They are lost." },
@@ -173,7 +178,19 @@ static const struct conf_option options[] = {
     { "--disk DIR", add_disk, AT(disk_count),
       "A node that was added or moved after the backup; repeat it for each.",
       .command = "restore" },
-    { "--disk DIR", add_disk, AT(disk_count), "An empty directory on a disk; repeat it for each." },
+    { "--disk DIR", add_disk, AT(disk_count),
+      "A directory on a mounted disk, or the device of a blank one; repeat it for each." },
+    { "--mirror DISK", conf_text, AT(mirror),
+      "The device or directory for a nightly mirror, or \"none\"." },
+    { "--mirror-hour N", conf_number, AT(mirror_hour), "Its hour of the day. At first: 2.",
+      .max = 23 },
+    { "--alert-url-file FILE", conf_text, AT(alert_url_file),
+      "Copy the address for alerts from FILE, or \"none\"." },
+    { "--user NAME", conf_text, AT(user),
+      "The Unix user who gets the share and the web page, or \"none\". Default on a terminal: "
+      "the one who ran sudo." },
+    { "--password-file FILE", conf_text, AT(password_file),
+      "Read the password for that user's new accounts from FILE." },
     { "--name NAME", conf_text, AT(name), "Name of this machine. Default: its host name." },
     { "--no-mount", conf_switch, AT(no_mount), "Do not mount the library on this machine." },
 

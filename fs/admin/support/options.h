@@ -43,6 +43,8 @@ struct cli_args {
     const char *name, *address, *disks[CLI_DISKS_MAX];
     unsigned disk_count;
     bool no_mount;
+    const char *mirror, *user, *password_file, *alert_url_file;
+    uint64_t mirror_hour; /* or CLI_NOT_GIVEN */
     const char *listen, *web_users, *web_tls, *web_hosts, *unix_user, *role, *at;
     bool insecure_lan, web_manage, end_all;
     struct bench_options bench;

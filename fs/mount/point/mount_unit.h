@@ -9,6 +9,7 @@
 #define MOUNT_UNIT_STOP    "systemctl stop vstackfs"
 #define MOUNT_UNIT_RESTART "systemctl restart vstackfs"
 #define MOUNT_UNIT_CONF    "/etc/vstack/mount.conf"
+#define MOUNT_UNIT_ANSWERS "/etc/vstack/setup.conf" /* exists after `vstackfs setup` */
 
 #define MOUNT_UNIT_NAME_BYTES 256
 

@@ -369,6 +369,8 @@ static void add_url(struct alerts *a, enum receiver_kind kind, const char *url, 
     struct receiver *r = &a->receivers[a->receiver_count];
     char *why = a->setup_errors[kind];
 
+    if (file != NULL && alert_url_file_is_none(file))
+        file = NULL;
     if (url == NULL && file == NULL)
         return;
     *r = (struct receiver){ .alerts = a, .kind = kind };

@@ -112,6 +112,32 @@ static int url_load(struct alert_url *u, const char *kind, const char *file, cha
     return r;
 }
 
+bool alert_url_file_is_none(const char *file)
+{
+    VS_AUTO_FREE char *text = NULL;
+    struct stat st;
+    size_t len;
+
+    if (stat(file, &st) < 0 || !S_ISREG(st.st_mode)) /* A pipe can be read only once. */
+        return false;
+    if (text_file_load(file, sizeof(ALERT_URL_NONE), &text, &len) < 0)
+        return false;
+    return strcmp(text, ALERT_URL_NONE) == 0 || strcmp(text, ALERT_URL_NONE "\n") == 0;
+}
+
+int alert_url_check(struct alert_url *u, const char *file, const char *text, char why[VS_WHY_BYTES])
+{
+    char lines[URL_FILE_BYTES_MAX + 1];
+    int r;
+
+    if (strlen(text) >= sizeof(lines))
+        return vs_explain(-EMSGSIZE, why, "%.200s is too long for an alert URL", file);
+    memcpy(lines, text, strlen(text) + 1);
+    r = url_parse_lines(u, "alert", file, lines, why);
+    explicit_bzero(lines, sizeof(lines));
+    return r;
+}
+
 int alert_url_open(struct alert_url *u, const char *kind, const char *url, const char *file,
                    char why[VS_WHY_BYTES])
 {

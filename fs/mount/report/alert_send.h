@@ -1,4 +1,4 @@
-/* alert_send: one attempt to deliver an alert, which is a JSON object of texts. For alert.c only.
+/* alert_send: one attempt to deliver an alert, which is a JSON object of texts.
  *
  * Failure: a negative code, and `why` is a clause without any part of the URL.
  * Threads: one per receiver sends; any other may cancel. */
@@ -9,11 +9,18 @@
 #include "common/http/one_request.h"
 #include "fs/mount/report/alert_format.h"
 
+#define ALERT_URL_NONE "none" /* as the whole text of a file: no receiver is wanted */
+
 struct alert_url {
     char origin[HTTP_ORIGIN_BYTES_MAX], path[HTTP_PATH_BYTES_MAX];
     enum alert_format format;
     struct one_request request; /* one_request_cancel() ends the delivery */
 };
+
+bool alert_url_file_is_none(const char *file);
+/* Parse `text` as the content of `file`, without opening anything. */
+int alert_url_check(struct alert_url *u, const char *file, const char *text,
+                    char why[VS_WHY_BYTES]);
 
 /* Open `url`, or if that is NULL, the URL in `file`. `kind` is "alert" or "heartbeat". Pair with
  * alert_url_close() only after a success. */

@@ -3,6 +3,7 @@
 #include "common/base/disk_json.h"
 #include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/mount/point/mount_unit.h"
 #include "fs/mount/read/read_ahead.h"
 #include "fs/mount/report/alert.h"
 #include "fs/mount/report/evidence.h"
@@ -150,6 +151,8 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
     f->has_other_mounts = mount_point_each(is_other_mount, (void *)fs->opt.mountpoint) != 0;
+    f->has_managed_disks =
+        !f->is_cluster && access(MOUNT_UNIT_ANSWERS, F_OK) == 0 && mount_unit_has_process(getpid());
     f->mirrors = vs_json_get(report, "mirrors");
     f->lost_paths = vs_json_get(report, "lost_files");
     f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");

@@ -18,7 +18,7 @@ lose_disks() {
 }
 
 mkdir /mnt/disk{1..7}
-typed docs/guide/QUICKSTART.md "### On five disks"
+typed docs/guide/BY_HAND.md "### On five disks"
 cp holiday.mkv "$MNT/"
 
 mkdir DCIM

@@ -29,9 +29,11 @@ export PATIENCE_S
 at_most "words in README.md" "$(wc -w <"$ROOT/README.md")" 900
 typed README.md "## A short session"
 typed docs/guide/PLANNING.md plan
-for section in "### Without installing" "### On one disk" "## Store and play a video" "## Inspect the library" "## Unmount"; do
-    typed docs/guide/QUICKSTART.md "$section"
+for section in "### Without installing" "### On one disk" "## Store and play a video"; do
+    typed docs/guide/BY_HAND.md "$section"
 done
+typed docs/guide/QUICKSTART.md "## Inspect the library"
+typed docs/guide/BY_HAND.md "## Unmount"
 refute is_mounted
 
 # ---- the metadata is damaged or gone; mounted, or not any more -----------------------------------

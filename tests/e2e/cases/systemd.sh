@@ -31,7 +31,7 @@ mkdir "$tree" "$CASE_DIR/usr"
 make_package "$WORK/vstack.deb"
 cp "$(make_video mkv small)" "$WORK/film.mkv"
 make_bytes "$WORK/long" $((64 * MIB))
-cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT"/docs/{operations/SECURITY,guide/QUICKSTART}.md "$WORK"
+cp "$ROOT/tests/e2e/"{systemd_machine.sh,play.py} "$ROOT"/docs/{operations/SECURITY,guide/BY_HAND}.md "$WORK"
 cd "$tree"
 make_root
 cp -L /etc/os-release etc

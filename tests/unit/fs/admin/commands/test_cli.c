@@ -69,8 +69,8 @@ static void operands_are_counted_by_the_usage(void **state)
     assert_string_equal(a.subcommand, "replace");
     assert_string_equal(a.rest[1], "/d");
     assert_null(a.rest[2]);
-    assert_false(parse(r, &a, 3, (char *[]){ "node", "replace", "n1" }));
-    assert_non_null(strstr(r->err, "missing DIR; usage: vstackfs node replace ID DIR"));
+    assert_false(parse(r, &a, 2, (char *[]){ "node", "replace" }));
+    assert_non_null(strstr(r->err, "missing ID; usage: vstackfs node replace ID [DIR]"));
     assert_false(parse(r, &a, 4, (char *[]){ "node", "drain", "n1", "n2" }));
     assert_non_null(strstr(r->err, "unexpected argument 'n2'"));
     assert_false(parse(r, &a, 3, (char *[]){ "status", "/a", "--mount=/b" }));

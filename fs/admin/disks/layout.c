@@ -1,0 +1,135 @@
+/* layout: one GPT partition with XFS, which offers 19.9 TB of 20, where ext4 offers 18.9. */
+#include "fs/admin/disks/layout.h"
+#include "common/base/cleanup.h"
+#include "common/base/codec.h"
+#include "fs/admin/disks/blank.h"
+#include "fs/admin/setup/program.h"
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#define TEXT_BYTES             96
+#define GPT_ENTRIES_SECTOR     2
+#define GPT_ENTRY_RANGE_OFFSET 32 /* its first and last sector: UEFI 2.10, section 5.3.3 */
+
+int layout_check_programs(char why[VS_WHY_BYTES])
+{
+    if (program_exists("mkfs.xfs") && program_exists("fdisk"))
+        return 0;
+    return vs_explain(-ENOENT, why, "a program is missing; run: apt install fdisk xfsprogs");
+}
+
+/* Returns a descriptor. A child reaches the file by `ret_path`. */
+static int create_sparse_file(uint64_t bytes, char ret_path[TEXT_BYTES], char *why)
+{
+    const int fd = memfd_create("image", MFD_CLOEXEC);
+
+    if (fd >= 0 && ftruncate(fd, (off_t)bytes) == 0) {
+        snprintf(ret_path, TEXT_BYTES, "/proc/%d/fd/%d", (int)getpid(), fd);
+        return fd;
+    }
+    vs_why_printf(why, "cannot create a file in memory: %s", strerror(errno));
+    if (fd >= 0)
+        close(fd);
+    return -ENOMEM;
+}
+
+static int add_extent(int fd, off_t start, off_t end, uint64_t base, struct disk_image *image)
+{
+    int r = 0;
+
+    for (off_t at = start; r == 0 && at < end; at += DISK_BLOCK_BYTES) {
+        uint8_t block[DISK_BLOCK_BYTES] = { 0 }; /* The last one of a disk may be short. */
+
+        if (pread(fd, block, sizeof(block), at) <= 0)
+            return -EIO;
+        r = disk_image_add(image, base + (uint64_t)at, block);
+    }
+    return r;
+}
+
+/* Add what was written to a file that stands for the disk from `base` on. */
+static int add_file(struct disk_claim *c, int fd, uint64_t base, struct disk_image *image,
+                    char *why)
+{
+    static const struct disk_image nothing = { 0 };
+
+    for (off_t end = 0;;) {
+        const off_t start = lseek(fd, end, SEEK_DATA);
+        int r = -EIO;
+
+        if (start < 0 && errno == ENXIO)
+            return 0;
+        end = lseek(fd, start, SEEK_HOLE);
+        if (start >= 0 && end > start)
+            r = add_extent(fd, start, end, base, image);
+        if (r < 0)
+            return vs_explain(r, why, "cannot lay out its file system: %s", vs_err_text(r));
+        r = blank_check_range(c, &nothing, base + (uint64_t)start, base + (uint64_t)end, why);
+        if (r < 0)
+            return r;
+    }
+}
+
+/* The default log of a large disk has 2 GiB. */
+static int add_file_system(struct disk_claim *c, struct disk_image *image, char *why)
+{
+    char path[TEXT_BYTES];
+    VS_AUTO_FD int fd = create_sparse_file(disk_image_partition_bytes(image), path, why);
+    const char *const argv[] = { "mkfs.xfs",  "-q", "-L",        DISK_FS_LABEL, "-s",
+                                 "size=4096", "-l", "size=128m", path,          NULL };
+    int r = fd;
+
+    if (r >= 0)
+        r = program_run(argv, NULL, NULL, why);
+    if (r == 0)
+        r = add_file(c, fd, IMAGE_PARTITION_START, image, why);
+    return r;
+}
+
+/* fdisk succeeds even if it has rejected an answer. */
+static bool has_partition(int fd, unsigned sector_bytes, uint64_t first, uint64_t last)
+{
+    const off_t offset = (off_t)GPT_ENTRIES_SECTOR * sector_bytes + GPT_ENTRY_RANGE_OFFSET;
+    uint8_t range[2 * sizeof(uint64_t)];
+    struct vs_rd rd;
+
+    if (pread(fd, range, sizeof(range), offset) != (ssize_t)sizeof(range))
+        return false;
+    rd = vs_rd_init(range, sizeof(range));
+    if (vs_rd_u64(&rd) != first)
+        return false;
+    return vs_rd_u64(&rd) == last;
+}
+
+/* sfdisk cannot be given a sector size before util-linux 2.41. */
+static int add_partition_table(struct disk_claim *c, struct disk_image *image, char *why)
+{
+    const uint64_t first = IMAGE_PARTITION_START / c->sector_bytes;
+    const uint64_t last = first + disk_image_partition_bytes(image) / c->sector_bytes - 1;
+    char path[TEXT_BYTES], sector_bytes[TEXT_BYTES], answers[TEXT_BYTES];
+    VS_AUTO_FD int fd = create_sparse_file(c->bytes, path, why);
+    int r = fd;
+
+    snprintf(sector_bytes, sizeof(sector_bytes), "%u", c->sector_bytes);
+    snprintf(answers, sizeof(answers), "g\nn\n1\n%" PRIu64 "\n%" PRIu64 "\nw\n", first, last);
+    if (r >= 0)
+        r = program_run(PROGRAM_ARGV("fdisk", "-b", sector_bytes, path), answers, NULL, why);
+    if (r < 0)
+        return r;
+    if (!has_partition(fd, c->sector_bytes, first, last))
+        return vs_explain(-EIO, why, "fdisk has not created the expected partition");
+    return add_file(c, fd, 0, image, why);
+}
+
+int layout_make_image(struct disk_claim *c, struct disk_image *ret, char why[VS_WHY_BYTES])
+{
+    int r;
+
+    *ret = (struct disk_image){ .disk_bytes = c->bytes, .sector_bytes = c->sector_bytes };
+    r = add_file_system(c, ret, why);
+    if (r == 0)
+        r = add_partition_table(c, ret, why);
+    return r;
+}

@@ -1,0 +1,123 @@
+/* operand: a disk with a node is accepted, so that a command can be repeated, and a node can come
+ * back. The command itself decides whether it is the right one. */
+#include "fs/admin/disks/operand.h"
+#include "common/base/assert.h"
+#include "common/base/cleanup.h"
+#include "fs/admin/disks/choice.h"
+#include "fs/admin/disks/prepare.h"
+#include "fs/admin/setup/local.h"
+#include "fs/admin/support/command.h"
+#include "fs/admin/support/question.h"
+#include <stdio.h>
+#include <sys/stat.h>
+
+static const struct host_disk *first_chosen(const struct disk_list *list)
+{
+    unsigned i = 0;
+
+    while (i < list->count && list->disks[i].role == DISK_UNUSED)
+        i++;
+    VS_ASSERT(i < list->count);
+    return &list->disks[i];
+}
+
+static bool ask_for_consent(const struct disk_operands *o)
+{
+    const char *verb = disks_count_blank(o->list) > 0 ? "Format" : "Use";
+
+    if (disk_choice_count(o->list, DISK_FOR_LIBRARY, ~0u) == 1)
+        return question_confirm("%s %s and %s?", verb, first_chosen(o->list)->name, o->purpose);
+    disks_print_plan(o->list);
+    return question_confirm("Prepare these disks and %s?", o->purpose);
+}
+
+static int prepare_chosen(struct disk_operands *o, bool is_named)
+{
+    const char *done = disks_count_blank(o->list) > 0 ? "checked again, formatted and " : "";
+    char why[VS_WHY_BYTES];
+
+    if (disks_plan(o->list, why) < 0)
+        return cli_fail("%s", why);
+    if (is_named && !disks_need_preparation(o->list))
+        return 0;
+    if (!o->is_confirmed && !cli_can_ask()) {
+        disks_print_plan(o->list);
+        return cli_fail("nothing was changed; to carry this out, add --yes");
+    }
+    if (!o->is_confirmed && !ask_for_consent(o))
+        return cli_fail("nothing was changed");
+    if (disks_prepare(o->list, why) < 0)
+        return cli_fail("%s", why);
+    if (disk_choice_count(o->list, DISK_FOR_LIBRARY, ~0u) == 1)
+        printf("The disk is %smounted at %s\n", done, first_chosen(o->list)->mount_point);
+    else
+        printf("The disks are %smounted\n", done);
+    return 0;
+}
+
+/* Returns the descriptor of the lock, which keeps two commands from choosing one mount point. */
+static int lock_and_list(struct disk_operands *o)
+{
+    char why[VS_WHY_BYTES];
+    int lock;
+
+    if (geteuid() != 0)
+        return -cli_fail("only root can prepare a disk; run this command with sudo");
+    (void)mkdir(machine_config_dir(), 0755); /* Locking reports an error. */
+    lock = machine_lock(why);
+    if (lock >= 0 && disk_list_new(&o->list, why) == 0)
+        return lock;
+    if (lock >= 0)
+        close(lock);
+    return -cli_fail("%s", why);
+}
+
+int disk_operands_resolve(struct disk_operands *o, const char *paths[], unsigned count)
+{
+    const struct disk_wish wish = { DISK_FOR_LIBRARY, DISK_OFFER_NEW | DISK_OFFER(DISK_NODE), 1 };
+    VS_AUTO_FD int lock = -1;
+    char why[VS_WHY_BYTES];
+
+    for (unsigned i = 0; i < count; i++) {
+        int index;
+
+        if (!disk_choice_is_device(paths[i]))
+            continue;
+        if (lock < 0)
+            lock = lock_and_list(o);
+        if (lock < 0)
+            return 1;
+        index = disk_choice_by_path(o->list, paths[i], &wish, why);
+        if (index < 0)
+            return cli_fail("%s", why);
+        paths[i] = o->list->disks[index].mount_point; /* disks_plan() fills it in. */
+    }
+    if (lock < 0)
+        return 0;
+    return prepare_chosen(o, true);
+}
+
+int disk_operands_ask(struct disk_operands *o, const char **ret_path)
+{
+    const struct disk_wish wish = { DISK_FOR_LIBRARY, DISK_OFFER_NEW, 1 };
+    char answer[QUESTION_ANSWER_BYTES] = "1", why[VS_WHY_BYTES] = "no disk was chosen";
+    VS_AUTO_FD int lock = -1;
+    unsigned offered;
+
+    if (o->is_confirmed || !cli_can_ask())
+        return cli_fail("missing DIR: name a directory or a blank disk, or run this command on a "
+                        "terminal and without --yes to choose from a list");
+    lock = lock_and_list(o);
+    if (lock < 0)
+        return 1;
+    disk_choice_print(o->list, DISK_OFFER_NEW);
+    offered = disk_choice_count(o->list, DISK_UNUSED, DISK_OFFER_NEW);
+    if (offered == 0)
+        return cli_fail("no disk is blank or empty; connect a new one. " DISK_REUSE_ADVICE);
+    if (offered > 1 && !question_ask("Number of the disk", DISK_CHOICE_NONE, answer))
+        return cli_fail("nothing was changed");
+    if (disk_choice_by_numbers(o->list, DISK_OFFER_NEW, answer, &wish, why) != 1)
+        return cli_fail("%s; nothing was changed", why);
+    *ret_path = first_chosen(o->list)->mount_point;
+    return prepare_chosen(o, false);
+}

@@ -1,0 +1,134 @@
+/* impl: what the files of standalone.h share. On failure `why` in the struct is a sentence. */
+#ifndef VS_FS_ADMIN_STANDALONE_IMPL_H
+#define VS_FS_ADMIN_STANDALONE_IMPL_H
+
+#include "fs/admin/disks/list.h"
+#include "fs/admin/setup/program.h"
+#include "fs/admin/setup/units.h"
+#include "fs/admin/standalone/standalone.h"
+#include "fs/admin/support/question.h"
+
+#define STANDALONE_GROUP      "media"
+#define STANDALONE_WORD_BYTES 72
+#define ANSWER_NONE           "none"
+#define ANSWER_UNCHANGED      "unchanged"
+
+/* The content of setup.conf (docs/FORMAT.md). "" means none. */
+struct answers {
+    char user[STANDALONE_WORD_BYTES];
+    char share[STANDALONE_WORD_BYTES];
+    char scheme[STANDALONE_WORD_BYTES]; /* of a new library, unless it is the default */
+    char mirror[DISK_PATH_BYTES];
+    unsigned mirror_hour;
+    char pending[STANDALONE_NAMES_BYTES]; /* names of steps, separated by blanks */
+};
+
+/* Each is "" unless this run needs it. */
+struct secrets {
+    char password[QUESTION_ANSWER_BYTES];
+    char passphrase[QUESTION_ANSWER_BYTES];
+    char alert_url[QUESTION_ANSWER_BYTES];
+};
+
+struct standalone {
+    const struct cli_args *args;
+    bool may_ask;
+    char host[STANDALONE_WORD_BYTES];
+    char mount_conf[MACHINE_PATH_BYTES];
+    char data[DISK_PATH_BYTES], mountpoint[DISK_PATH_BYTES];
+    bool has_library;             /* when this run began */
+    bool has_unfinished_creation; /* Its first mount was interrupted, and has stored nothing. */
+    struct disk_list *disks;
+    struct answers answers;
+    struct secrets secrets;
+    char key_file[MACHINE_PATH_BYTES];  /* to add to the options */
+    unsigned page_port;                 /* to add to the options; 0: none */
+    char forecast[2 * DISK_NOTE_BYTES]; /* capacity and fault tolerance of a new library */
+    uint64_t capacity_bytes;            /* of a new library */
+    bool is_too_small;                  /* for the files that are on its disks */
+    bool had_mirror;                    /* when this run began */
+    const char *outcome;                /* of the current step, for people; NULL: nothing to say */
+    bool has_sent_alert, has_joined_group;
+    char why[VS_WHY_BYTES];
+};
+
+#define standalone_fail(s, ...) vs_explain(-EINVAL, (s)->why, __VA_ARGS__)
+#define standalone_run(s, ...)  program_run(PROGRAM_ARGV(__VA_ARGS__), NULL, NULL, (s)->why)
+
+/* One part of the machine. Only `name`, `differs` and `apply` are required. */
+struct step {
+    const char *name;  /* is stored */
+    bool is_essential; /* No later step runs after its failure. */
+    bool (*differs)(const struct standalone *s);
+    void (*print_plan)(const struct standalone *s);
+    void (*print_kept)(const struct standalone *s); /* the user's edits, also if it is not due */
+    int (*prepare)(struct standalone *s);           /* writes what the mount reads at its start */
+    int (*apply)(struct standalone *s);
+};
+
+extern const struct step step_library, step_nodes, step_group, step_defaults, step_share, step_page,
+    step_alerts, step_mirror, step_jellyfin;
+
+/* ---- state.c ---- */
+
+/* Read mount.conf, setup.conf and the data directory. `disks` is an empty list. */
+struct standalone *standalone_new(const struct cli_args *a);
+void standalone_free(struct standalone *s);
+bool standalone_data_has(const struct standalone *s, const char *name);
+/* Check that the path needs no quotes in the files of systemd and Samba. */
+int standalone_check_path(struct standalone *s, const char *path);
+int standalone_save_answers(struct standalone *s);
+bool standalone_has_word(const char *words, const char *word);
+
+/* ---- mount_settings.c: `name` is that of an option of the mount, without dashes ---- */
+
+/* `ret_value` is NULL, or has DISK_PATH_BYTES. */
+bool mount_option_find(const struct standalone *s, const char *name, char *ret_value);
+bool mount_option_was_added(const struct standalone *s, const char *name);
+/* Return whether it is neither there, nor was removed by the user. */
+bool mount_option_is_due(const struct standalone *s, const char *name);
+bool mount_settings_differ(const struct standalone *s);
+void mount_settings_print_kept(const struct standalone *s);
+int mount_settings_save(struct standalone *s);
+
+/* ---- interview_*.c: the answers come from the options, or else from the terminal ---- */
+
+int interview_disks(struct standalone *s);
+int interview_services(struct standalone *s);
+
+/* ---- found_library.c ---- */
+
+/* Return whether the disks hold a library that this machine has no metadata for. */
+bool found_library_exists(const struct standalone *s);
+/* Offer to mount its disks, and lead to `recover`. Returns the exit code. */
+int found_library_mount(struct standalone *s);
+
+/* ---- output.c ---- */
+
+void standalone_print_line(const char *heading, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Return "sudo " if that has started this program, and otherwise "". */
+const char *standalone_sudo(void);
+/* Print the state of the library, and the next steps. Returns the exit code. */
+int standalone_print_result(const struct standalone *s);
+
+/* ---- what the steps know ---- */
+
+/* Set the forecast, the capacity and the scheme of a new library. */
+int library_forecast(struct standalone *s);
+/* Return the directory for the node of a mounted disk. */
+const char *library_node_directory(const struct host_disk *d, char ret[MACHINE_PATH_BYTES]);
+/* Return whether the group may write to the top of the mounted library. */
+bool access_is_granted(const struct standalone *s);
+/* Set answers.share, if Samba is installed. */
+int share_choose_name(struct standalone *s);
+bool share_needs_password(const struct standalone *s);
+int page_choose_port(struct standalone *s);
+bool page_needs_password(const struct standalone *s);
+/* False: setup has not made a page. */
+bool page_find_url(const struct standalone *s, char ret[DISK_PATH_BYTES]);
+const char *alerts_url_file(char ret[MACHINE_PATH_BYTES]);
+/* Return whether the user has set up or removed the alerts in mount.conf. */
+bool alerts_are_customized(const struct standalone *s);
+
+#endif

@@ -1,0 +1,136 @@
+/* interview_disks: which disks are for the library, and which for the mirror. */
+#include "fs/admin/disks/choice.h"
+#include "fs/admin/disks/prepare.h"
+#include "fs/admin/standalone/impl.h"
+#include <stdio.h>
+#include <string.h>
+
+#define FOR_LIBRARY (DISK_OFFER_NEW | DISK_OFFER(DISK_FILES))
+#define FOR_MIRROR  (DISK_OFFER_NEW | DISK_OFFER(DISK_MIRROR))
+
+/* An interrupted creation has left nodes without data. The mount checks that they are its own. */
+static unsigned unfinished_nodes(const struct standalone *s)
+{
+    return s->has_unfinished_creation ? DISK_OFFER(DISK_NODE) : 0;
+}
+
+static unsigned offer_of(const struct standalone *s)
+{
+    return FOR_LIBRARY | FOR_MIRROR | unfinished_nodes(s);
+}
+
+/* Repeat the question until its answer is valid. Returns the number of disks. */
+static int ask_for_disks(struct standalone *s, const char *question, const char *usual,
+                         const struct disk_wish *wish, char answer[QUESTION_ANSWER_BYTES])
+{
+    while (question_ask(question, usual, answer)) {
+        int count = 0;
+
+        if (strcmp(answer, ANSWER_UNCHANGED) != 0)
+            count = disk_choice_by_numbers(s->disks, offer_of(s), answer, wish, s->why);
+        if (count >= 0)
+            return count;
+        (void)cli_fail("%s", s->why);
+    }
+    return standalone_fail(s, "nothing was changed");
+}
+
+static int choose_library_disks(struct standalone *s)
+{
+    struct disk_wish wish = { DISK_FOR_LIBRARY, FOR_LIBRARY | unfinished_nodes(s), HOST_DISKS_MAX };
+    char usual[DISK_CHOICE_BYTES], answer[QUESTION_ANSWER_BYTES];
+
+    if (s->args->disk_count > 0) {
+        wish.contents |= DISK_OFFER(DISK_NODE); /* so that a script can run again */
+        for (unsigned i = 0; i < s->args->disk_count; i++)
+            if (disk_choice_by_path(s->disks, s->args->disks[i], &wish, s->why) < 0)
+                return -EINVAL;
+        return 0;
+    }
+    if (!s->may_ask || disk_choice_count(s->disks, DISK_UNUSED, wish.contents) == 0)
+        return 0;
+    if (s->has_library)
+        return ask_for_disks(s, "Disks to add to the library", ANSWER_NONE, &wish, answer);
+    disk_choice_suggest(s->disks, offer_of(s), DISK_OFFER_NEW | unfinished_nodes(s), usual);
+    return ask_for_disks(s, "Disks for the library", usual, &wish, answer);
+}
+
+/* A disk is suggested only if it is the obvious one. */
+static void suggest_mirror(const struct standalone *s, char ret[DISK_CHOICE_BYTES])
+{
+    const unsigned contents = s->has_library ? DISK_OFFER(DISK_MIRROR) : DISK_OFFER_NEW;
+
+    if (s->has_library && s->answers.mirror[0] != '\0')
+        snprintf(ret, DISK_CHOICE_BYTES, ANSWER_UNCHANGED);
+    else if (disk_choice_count(s->disks, DISK_UNUSED, contents) == 1)
+        disk_choice_suggest(s->disks, offer_of(s), contents, ret);
+    else
+        snprintf(ret, DISK_CHOICE_BYTES, ANSWER_NONE);
+}
+
+static int choose_mirror_disk(struct standalone *s)
+{
+    const struct disk_wish wish = { DISK_FOR_MIRROR, FOR_MIRROR, 1 };
+    char usual[DISK_CHOICE_BYTES], typed[QUESTION_ANSWER_BYTES];
+    const char *answer = s->args->mirror;
+    int r = 0;
+
+    if (answer != NULL && strcmp(answer, ANSWER_NONE) != 0)
+        return disk_choice_by_path(s->disks, answer, &wish, s->why);
+    if (answer == NULL && s->may_ask && disk_choice_count(s->disks, DISK_UNUSED, FOR_MIRROR) > 0) {
+        suggest_mirror(s, usual);
+        r = ask_for_disks(s, "Disk for a nightly mirror, or \"none\"", usual, &wish, typed);
+        answer = typed;
+    }
+    if (r >= 0 && answer != NULL && strcasecmp(answer, ANSWER_NONE) == 0)
+        s->answers.mirror[0] = '\0';
+    return r;
+}
+
+/* The mirror's disk of an interrupted run is still empty, and may get the other role now. */
+static int note_mirror(struct standalone *s)
+{
+    char *mirror = s->answers.mirror;
+
+    for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
+        if (d->role == DISK_FOR_MIRROR)
+            snprintf(mirror, DISK_PATH_BYTES, "%s", host_disk_directory(d));
+        if (d->role == DISK_FOR_LIBRARY && strcmp(mirror, host_disk_directory(d)) == 0)
+            mirror[0] = '\0';
+    }
+    if (s->args->mirror_hour != CLI_NOT_GIVEN)
+        s->answers.mirror_hour = (unsigned)s->args->mirror_hour;
+    if (mirror[0] == '\0')
+        return 0;
+    return standalone_check_path(s, mirror);
+}
+
+static int explain_missing_disks(struct standalone *s)
+{
+    if (disk_choice_count(s->disks, DISK_UNUSED, FOR_LIBRARY) == 0)
+        return standalone_fail(s, "no disk is blank or mounted; connect or mount some. For ZFS, "
+                                  "LVM or LUKS, give --disk DIR.");
+    if (s->may_ask)
+        return standalone_fail(s, "no disk was chosen; nothing was changed");
+    return standalone_fail(s, "name each disk of the library, as in --disk /dev/disk/by-id/NAME");
+}
+
+int interview_disks(struct standalone *s)
+{
+    const bool are_all_named = s->args->disk_count > 0 && s->args->mirror != NULL;
+    const bool lacks_disks = !s->has_library && s->args->disk_count == 0;
+
+    if (lacks_disks || (s->may_ask && !are_all_named)) {
+        disk_choice_print(s->disks, offer_of(s));
+        puts(DISK_REUSE_ADVICE "\n");
+    }
+    if (choose_library_disks(s) < 0)
+        return -EINVAL;
+    if (!s->has_library && disk_choice_count(s->disks, DISK_FOR_LIBRARY, ~0u) == 0)
+        return explain_missing_disks(s);
+    if (choose_mirror_disk(s) < 0 || disks_plan(s->disks, s->why) < 0 || note_mirror(s) < 0)
+        return -EINVAL;
+    if (s->has_library)
+        return 0;
+    return library_forecast(s);
+}

@@ -1,0 +1,132 @@
+/* mount_settings: mount.conf is the user's file. Setup appends each of its options once, and lists
+ * it in SETUP_ADDED, so an option that the user changes or removes stays that way.
+ *
+ * The options name no disks, because the library records them. With --existing, the unit can never
+ * create a library on the system disk. */
+#include "fs/admin/standalone/impl.h"
+#include <stdio.h>
+#include <string.h>
+
+#define ADDED_KEY  "SETUP_ADDED"
+#define SEPARATORS " \t\r\n,=\"'" /* An option may also be written as -o NAME=VALUE,... */
+
+struct settings {
+    char options[2 * UNIT_VALUE_BYTES], added[2 * UNIT_VALUE_BYTES];
+    bool has_additions;
+};
+
+bool mount_option_find(const struct standalone *s, const char *name, char *ret_value)
+{
+    char options[UNIT_VALUE_BYTES], *rest = options;
+    const char *word;
+
+    (void)unit_setting(s->mount_conf, "OPTIONS", options);
+    while ((word = strtok_r(NULL, SEPARATORS, &rest)) != NULL) {
+        if (strncmp(word, "--", 2) == 0 || strncmp(word, "-o", 2) == 0)
+            word += 2;
+        if (strcmp(word, name) != 0)
+            continue;
+        word = strtok_r(NULL, SEPARATORS, &rest);
+        if (ret_value != NULL)
+            snprintf(ret_value, DISK_PATH_BYTES, "%s", word != NULL ? word : "");
+        return true;
+    }
+    return false;
+}
+
+bool mount_option_was_added(const struct standalone *s, const char *name)
+{
+    char added[UNIT_VALUE_BYTES];
+
+    return unit_setting(s->mount_conf, ADDED_KEY, added) && standalone_has_word(added, name);
+}
+
+bool mount_option_is_due(const struct standalone *s, const char *name)
+{
+    return !mount_option_find(s, name, NULL) && !mount_option_was_added(s, name);
+}
+
+static void append_word(char words[2 * UNIT_VALUE_BYTES], const char *prefix, const char *word)
+{
+    const size_t len = strlen(words);
+
+    snprintf(words + len, (size_t)2 * UNIT_VALUE_BYTES - len, "%s%s%s", len > 0 ? " " : "", prefix,
+             word);
+}
+
+static void append_option(struct settings *wanted, const char *name, const char *value)
+{
+    append_word(wanted->options, "--", name);
+    if (value != NULL)
+        append_word(wanted->options, "", value);
+    if (!standalone_has_word(wanted->added, name))
+        append_word(wanted->added, "", name);
+    wanted->has_additions = true;
+}
+
+static void compose(const struct standalone *s, struct settings *ret)
+{
+    char value[MACHINE_PATH_BYTES];
+
+    ret->has_additions = false;
+    (void)unit_setting(s->mount_conf, "OPTIONS", ret->options);
+    (void)unit_setting(s->mount_conf, ADDED_KEY, ret->added);
+    if (mount_option_is_due(s, "existing"))
+        append_option(ret, "existing", NULL);
+    if (s->key_file[0] != '\0' && !mount_option_find(s, "key-file", NULL))
+        append_option(ret, "key-file", s->key_file);
+    if (!alerts_are_customized(s) && mount_option_is_due(s, "alert-url-file"))
+        append_option(ret, "alert-url-file", alerts_url_file(value));
+    if (s->page_port == 0 || !mount_option_is_due(s, "web"))
+        return;
+    snprintf(value, sizeof(value), "127.0.0.1:%u", s->page_port);
+    append_option(ret, "web", value);
+    if (mount_option_is_due(s, "web-users"))
+        append_option(ret, "web-users", machine_config_path(value, "web-users"));
+}
+
+static bool setting_differs(const struct standalone *s, const char *key, const char *wanted)
+{
+    char value[UNIT_VALUE_BYTES];
+
+    return !unit_setting(s->mount_conf, key, value) || strcmp(value, wanted) != 0;
+}
+
+bool mount_settings_differ(const struct standalone *s)
+{
+    struct settings wanted;
+
+    compose(s, &wanted);
+    return wanted.has_additions || setting_differs(s, "DATA", s->data) ||
+           setting_differs(s, "MOUNTPOINT", s->mountpoint);
+}
+
+void mount_settings_print_kept(const struct standalone *s)
+{
+    char added[UNIT_VALUE_BYTES], *rest = added;
+    const char *name;
+
+    (void)unit_setting(s->mount_conf, ADDED_KEY, added);
+    while ((name = strtok_r(NULL, " ", &rest)) != NULL)
+        if (!mount_option_find(s, name, NULL))
+            standalone_print_line("kept", "%s without --%s, which you have removed", s->mount_conf,
+                                  name);
+}
+
+int mount_settings_save(struct standalone *s)
+{
+    struct settings wanted;
+    const char *const pairs[] = { "DATA",         s->data,   "MOUNTPOINT", s->mountpoint, "OPTIONS",
+                                  wanted.options, ADDED_KEY, wanted.added, NULL };
+
+    if (!mount_settings_differ(s))
+        return 0;
+    compose(s, &wanted);
+    /* A value of this length was truncated when it was read. */
+    if (strlen(wanted.options) >= UNIT_VALUE_BYTES - 1)
+        return standalone_fail(s,
+                               "OPTIONS in %s is too long; remove its --disk options, because "
+                               "the library records its disks",
+                               s->mount_conf);
+    return unit_set(s->mount_conf, pairs, s->why);
+}

@@ -1,0 +1,98 @@
+/* output: the lines of the plan, and what setup prints at its end. */
+#include "fs/admin/standalone/impl.h"
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+void standalone_print_line(const char *heading, const char *fmt, ...)
+{
+    char text[VS_WHY_BYTES];
+    va_list args;
+
+    va_start(args, fmt);
+    vsnprintf(text, sizeof(text), fmt, args);
+    va_end(args);
+    printf("  %-9s ", heading);
+    cli_print_escaped(text);
+    putchar('\n');
+}
+
+const char *standalone_sudo(void)
+{
+    return getenv("SUDO_USER") != NULL ? "sudo " : "";
+}
+
+static void print_import(const struct standalone *s, unsigned *number)
+{
+    char node[MACHINE_PATH_BYTES], quoted[CLI_QUOTED_BYTES];
+    bool has_heading = false;
+
+    for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
+        const char *directory = host_disk_directory(d);
+
+        if (d->role != DISK_FOR_LIBRARY || strcmp(library_node_directory(d, node), directory) == 0)
+            continue;
+        if (!has_heading)
+            printf("  %u. The files on your disks are not in the library yet. Read\n"
+                   "     docs/guide/MIGRATION.md, and see what moving them in would do:\n"
+                   "       %svstackfs import --move --dry-run",
+                   ++*number, standalone_sudo());
+        has_heading = true;
+        printf(" %s", cli_quote(directory, quoted));
+    }
+    if (has_heading)
+        printf(" %s\n", s->mountpoint);
+}
+
+static void print_next_steps(const struct standalone *s, const struct vs_json *status)
+{
+    const char *share = s->answers.share;
+    char url[DISK_PATH_BYTES];
+    bool has_one_disk = false;
+    unsigned number = 0;
+
+    puts("\nNext steps");
+    (void)vs_json_get_bool(status, "one_file_system", &has_one_disk);
+    if (has_one_disk)
+        printf("  %u. Add disks. All videos are on one, and are lost if it fails.\n", ++number);
+    if (!s->has_library && s->key_file[0] != '\0')
+        printf("  %u. Keep a copy of %s away from this machine.\n", ++number, s->key_file);
+    if (s->has_sent_alert)
+        printf("  %u. Check that the test alert has arrived.\n", ++number);
+    print_import(s, &number);
+    if (!access_is_granted(s))
+        printf("  %u. The library has kept its permissions. To let the group " STANDALONE_GROUP
+               " write, see\n     \"Local users\" in docs/guide/SHARING.md.\n",
+               ++number);
+    if (share[0] != '\0')
+        printf("  %u. Copy videos to \\\\%s\\%s (on a Mac: smb://%s/%s), or run:\n", ++number,
+               s->host, share, s->host, share);
+    else
+        printf("  %u. Copy videos to %s/inbox, or run:\n", ++number, s->mountpoint);
+    printf("       %svstackfs import DIRECTORY %s\n", standalone_sudo(), s->mountpoint);
+    if (page_find_url(s, url))
+        printf("  %u. Open %s on this machine, and sign in as %s.\n", ++number, url,
+               s->answers.user);
+    putchar('\n');
+    if (s->has_joined_group)
+        printf("To write to %s without sudo, log in again.\n", s->mountpoint);
+    puts("To change anything, run setup again.");
+}
+
+int standalone_print_result(const struct standalone *s)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(s->mountpoint);
+
+    if (status == NULL)
+        return 1;
+    printf("\n%s: %s: ", s->mountpoint, cli_text(status, "state"));
+    cli_print_escaped(cli_text(status, "summary"));
+    putchar('\n');
+    if (!cli_state_is(status, "ok")) {
+        printf("For the remedy, run: %svstackfs status\n", standalone_sudo());
+        return CLI_DEGRADED;
+    }
+    print_next_steps(s, status);
+    return 0;
+}

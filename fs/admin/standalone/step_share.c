@@ -1,0 +1,173 @@
+/* step_share: a writable Samba share without guests, in a file that Samba's own includes. */
+#include "common/base/cleanup.h"
+#include "common/os/text_file.h"
+#include "fs/admin/standalone/impl.h"
+#include "fs/admin/standalone/own_file.h"
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+
+#define SAMBA_CONF      "/etc/samba/smb.conf"
+#define SHARE_NAMES_MAX 100
+
+/* mount-examples/smb.conf explains these settings. */
+#define SHARE_TEXT                                                                                 \
+    "[%s]\n"                                                                                       \
+    "    path = %s\n"                                                                              \
+    "    read only = no\n"                                                                         \
+    "    guest ok = no\n"                                                                          \
+    "    valid users = @" STANDALONE_GROUP "\n"                                                    \
+    "    create mask = 0664\n"                                                                     \
+    "    directory mask = 0775\n"                                                                  \
+    "    root preexec = mountpoint -q %s\n"                                                        \
+    "    root preexec close = yes\n"
+#define MODULES_TEXT                                                                               \
+    "    vfs objects = catia fruit streams_xattr shadow_copy2\n"                                   \
+    "    fruit:metadata = stream\n"                                                                \
+    "    fruit:veto_appledouble = no\n"                                                            \
+    "    fruit:encoding = native\n"                                                                \
+    "    shadow:mountpoint = %s\n"                                                                 \
+    "    shadow:snapdir = .vstack/snapshots\n"                                                     \
+    "    shadow:sort = desc\n"
+
+static bool is_samba_installed(void)
+{
+    return program_exists("smbd") && access(SAMBA_CONF, F_OK) == 0;
+}
+
+static bool is_wanted(const struct standalone *s)
+{
+    return s->answers.share[0] != '\0' && is_samba_installed();
+}
+
+/* Samba refuses every connection to a share that names a missing module. */
+static bool has_modules(void)
+{
+    glob_t found = { 0 };
+    const int r = glob("/usr/lib*/{,*/}samba/vfs/fruit.so", GLOB_BRACE, NULL, &found);
+
+    globfree(&found);
+    return r == 0;
+}
+
+static struct own_file share_file(const struct standalone *s)
+{
+    const char *path = s->mountpoint;
+
+    if (!has_modules())
+        return own_file_make("smb.conf", SHARE_TEXT, s->answers.share, path, path);
+    return own_file_make("smb.conf", SHARE_TEXT MODULES_TEXT, s->answers.share, path, path, path);
+}
+
+/* A line that the user has commented out counts, too. */
+static bool is_included(const struct own_file *share)
+{
+    VS_AUTO_FREE char *text = NULL;
+    size_t len;
+
+    return text_file_load(SAMBA_CONF, MACHINE_FILE_BYTES_MAX, &text, &len) == 0 &&
+           strstr(text, share->path) != NULL;
+}
+
+/* Samba silently merges shares that have the same name. */
+int share_choose_name(struct standalone *s)
+{
+    char heading[2 * STANDALONE_WORD_BYTES], *name = s->answers.share;
+    VS_AUTO_FREE char *shares = NULL;
+
+    if (name[0] != '\0' || s->answers.user[0] == '\0' || !is_samba_installed())
+        return 0;
+    if (program_run(PROGRAM_ARGV("testparm", "-s", SAMBA_CONF), NULL, &shares, s->why) < 0)
+        return -EINVAL;
+    snprintf(name, STANDALONE_WORD_BYTES, "videos");
+    for (unsigned next = 2; next <= SHARE_NAMES_MAX; next++) {
+        snprintf(heading, sizeof(heading), "\n[%s]", name);
+        if (strcasestr(shares, heading) == NULL)
+            return 0;
+        snprintf(name, STANDALONE_WORD_BYTES, "videos%u", next);
+    }
+    return standalone_fail(s, "cannot find an unused name for the share in " SAMBA_CONF);
+}
+
+bool share_needs_password(const struct standalone *s)
+{
+    char why[VS_WHY_BYTES];
+
+    return is_wanted(s) && s->answers.user[0] != '\0' &&
+           program_run(PROGRAM_ARGV("pdbedit", "--user", s->answers.user), NULL, NULL, why) < 0;
+}
+
+static bool share_differs(const struct standalone *s)
+{
+    const struct own_file share = share_file(s);
+
+    if (!is_wanted(s))
+        return false;
+    return own_file_is_due(&share) || !is_included(&share) || share_needs_password(s);
+}
+
+static void share_print_plan(const struct standalone *s)
+{
+    const struct own_file share = share_file(s);
+
+    standalone_print_line("share", "\\\\%s\\%s, for the group " STANDALONE_GROUP "%s", s->host,
+                          s->answers.share, is_included(&share) ? "" : "; adds a line to smb.conf");
+    if (s->answers.user[0] != '\0' && !share_needs_password(s))
+        standalone_print_line("", "%s keeps the present Samba password", s->answers.user);
+}
+
+static void share_print_kept(const struct standalone *s)
+{
+    const struct own_file share = share_file(s);
+
+    own_file_print_kept(&share);
+}
+
+static int include_share(struct standalone *s, const struct own_file *share)
+{
+    char line[MACHINE_PATH_BYTES + sizeof("include = \n")];
+
+    if (own_file_save(share, s->why) < 0 || standalone_run(s, "testparm", "-s", share->path) < 0)
+        return -EINVAL;
+    if (is_included(share))
+        return 0;
+    snprintf(line, sizeof(line), "include = %s\n", share->path);
+    return machine_append_text(SAMBA_CONF, line, s->why);
+}
+
+static int add_account(struct standalone *s)
+{
+    char twice[2 * QUESTION_ANSWER_BYTES + 2];
+    int r;
+
+    if (s->secrets.password[0] == '\0')
+        return standalone_fail(s, "the Samba account of %s was removed meanwhile", s->answers.user);
+    snprintf(twice, sizeof(twice), "%s\n%s\n", s->secrets.password, s->secrets.password);
+    r = program_run(PROGRAM_ARGV("smbpasswd", "-a", "-s", s->answers.user), twice, NULL, s->why);
+    explicit_bzero(twice, sizeof(twice));
+    return r;
+}
+
+static int share_apply(struct standalone *s)
+{
+    const struct own_file share = share_file(s);
+    int r;
+
+    if (!is_wanted(s))
+        return 0;
+    r = include_share(s, &share);
+    if (r == 0 && share_needs_password(s))
+        r = add_account(s);
+    if (r == 0)
+        r = unit_start("smbd", s->why);
+    if (r == 0)
+        r = unit_control("reload", NULL, "smbd", s->why);
+    s->outcome = "ready";
+    return r;
+}
+
+const struct step step_share = { .name = "share",
+                                 .differs = share_differs,
+                                 .print_plan = share_print_plan,
+                                 .print_kept = share_print_kept,
+                                 .apply = share_apply };

@@ -1,0 +1,128 @@
+#!/usr/bin/env bash
+# `vstackfs setup` from bare disks, with slips in its answers; repeated after edits; and on a new system disk.
+# limit: 900
+. "$(dirname "$0")/../nas_lib.sh"
+for name in a b c d e f; do new_disk $name; done
+nas_install nas
+named=(--disk=/dev/disk/by-id/{a,b,c,d,e} --mirror /dev/disk/by-id/f)
+setup_findings() { reported nas vstackfs doctor --json | jq -r '.findings[] | select(.check == "setup") | .what'; }
+
+echo "== refusals, a dry run and a declined plan change nothing"
+nas sh -c 'printf "[Videos]\npath = /srv\n" >>/etc/samba/smb.conf; touch /srv/disk2/file'
+before=$(nas_settings; changes_of a)
+refused() { exits 1 nas_setup "${@:2}"; says "$1"; }
+refused 'name each disk'
+refused 'on the system disk' --disk /srv/disk1
+refused 'chosen twice' --disk /dev/disk/by-id/a --mirror /dev/disk/by-id/a
+refused 'give --disk /dev/disk/by-id/a' /dev/disk/by-id/a
+refused 'not empty' "${named[@]}" /srv/disk2
+refused 'give --password-file' "${named[@]}" --user anna
+refused 'has no user' "${named[@]}" --user nobody2
+refused 'needs --key-file' "${named[@]}" --encrypt
+refused '/case/password:1: the alert URL' "${named[@]}" --alert-url-file /case/password
+nas_setup --dry-run --disk /dev/disk/by-id/a
+says 'ALL VIDEOS ARE LOST'
+exits 1 nas_dialog 'see=library [1-6]' 'key=\n' see=Encrypt 'key=\n' see=alerts 'key=none\n' \
+    see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Format 6 blank' 'key=\n'
+equal "settings and disks" "$(nas_settings; changes_of a)" "$before"
+
+echo "== the dialog"
+nas_dialog 'see=library [1-6]' 'key=1-7\n' 'see=library [1-6]' 'key=1-3, 4 5\n' 'see=[6]' 'key=5\n' 'see=[6]' 'key=\n' \
+    see=Encrypt 'key=y\n' 'see=New passphrase' 'key=open sesame\n' see=more 'key=open sesame\n' \
+    see=alerts 'key=my-topic\n' see=alerts "key=$(<"$WORK/url")\n" \
+    see=password 'key=short\n' see=more 'key=short\n' 'see=New password' "key=$PASSWORD\n" see=more "key=$PASSWORD\n" \
+    'see=Format 6 blank' 'key=y\n'
+says 'any 2 of 5 disks'
+says 'NOT encrypted'
+says '^/mnt/videos: ok'
+equal library "$(nas_status '"\(.tolerates.disks) \(.nodes | length) \(.mirrors | length)"')" '2 5 1'
+equal alerts "$(jq -r .path "$WORK/posts")" /secret-topic
+equal "modes of the secrets" "$(nas stat -c %a /etc/vstack/{alert-url,passphrase-1,web-users} | xargs)" '600 600 600'
+refute nas sh -c "{ journalctl; ps ax; cat /etc/vstack/*.conf; } | grep -E 'secret-topi[c]|sesam[e]|hors[e]'"
+nas_smb videos2 'mkdir Trip; put /case/video Trip/first; rename Trip/first Trip/video; put /case/video other; del other'
+refute nas smbclient //127.0.0.1/videos2 -N -c ls
+nas sh -c 'umask 022; mkdir /mnt/videos/Shows'
+nas setpriv --reuid anna --regid anna --init-groups touch /mnt/videos/Shows/note
+nas systemctl start vstack-mirror@main
+nas cmp /case/video /mnt/mirror/Trip/video
+nas sh -c 'printf "[Service]\nExecStart=sleep infinity\n" >/etc/systemd/system/jellyfin.service; systemctl start jellyfin'
+for property in Requires After; do nas systemctl show -P $property jellyfin | finds -w vstackfs.service; done
+
+echo "== a repetition changes nothing"
+before=$(nas_settings)
+pid=$(nas systemctl show -P MainPID vstackfs)
+nas_dialog 'see=mirror, or "none" [unchanged]' 'key=\n' 'see=alerts' 'key=\n'
+says 'nothing was changed'
+equal settings "$(nas_settings)" "$before"
+equal "findings of doctor" "$(setup_findings)" ''
+
+echo "== edits are kept, and what is missing comes back"
+nas sh -ec 'echo "hosts allow = 127." >>/etc/vstack/smb.conf
+    sed -i "s/ --web .*\"/ --reserve 3\"/" /etc/vstack/mount.conf
+    rm /etc/systemd/system/jellyfin.service.d/vstack.conf
+    cat /etc/vstack/smb.conf /etc/vstack/mount.conf >/case/edited'
+setup_findings | finds ': Jellyfin$'
+nas_setup --mirror-hour 5
+says 'kept +/etc/vstack/smb.conf'
+says 'kept .* without --web,'
+nas cat /etc/vstack/{smb,mount}.conf | cmp - "$WORK/edited"
+nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 05:00:00
+equal "findings of doctor" "$(setup_findings)" ''
+
+echo "== an alert that is not delivered leaves the setup unfinished"
+sed -i 's/secret-topic/another/' "$WORK/url"
+touch "$WORK/fail"
+refused 'not set up yet: alerts' --alert-url-file /case/url
+setup_findings | finds ': alerts$'
+rm "$WORK/fail"
+nas_setup
+finds /another "$WORK/posts"
+nas_setup --alert-url-file none
+dp_refused 'run: vstackfs setup' nas vstackfs alert test
+
+echo "== another disk, and another mirror"
+new_disk g
+new_disk h
+nas_plug_disks
+nas mkdir /mnt/disk1/beside
+refused 'has a node' --mirror /mnt/disk1/beside
+nas rmdir /mnt/disk1/beside
+refused 'a V-Stack mirror' --disk /mnt/mirror
+nas_setup --disk /dev/disk/by-id/g --mirror /dev/disk/by-id/h
+nas systemctl start vstack-mirror@main
+equal library "$(nas_status '"\(.nodes | length) \(.mirrors | length)"')" '6 1'
+nas_setup --mirror none
+refute nas systemctl is-enabled vstack-mirror@main.timer
+equal mirrors "$(nas_status '.mirrors | length')" 0
+for mirror in /mnt/mirror{,2}; do nas cmp /case/video $mirror/Trip/video; done
+equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
+
+echo "== a new system disk gets the library back, and no second one"
+nas umount /mnt/mirror2
+remove_disk h
+new_disk i
+nas_install reinstalled
+before=$(changes_of i)
+exits 3 nas_setup --disk /dev/disk/by-id/i
+says 'creates no new one'
+exits 3 nas_dialog 'see=Mount these disks?' 'key=y\n'
+says 'sudo vstackfs recover'
+refute nas test -e /var/lib/vstack/meta
+equal "the blank disk" "$(changes_of i)" "$before"
+echo 'open sesame' | nas vstackfs recover --yes --key-file -
+unlock() {
+    nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=Passphrase "key=$1\n" see=alerts 'key=none\n' \
+        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n'
+}
+exits 1 unlock 'open barley'
+refute nas grep -r barley /etc/vstack
+exits 1 unlock 'open sesame'
+says 'mirror: .* --adopt' # The library was told to forget this mirror.
+refute nas systemctl is-enabled vstack-mirror@main.timer
+nas vstackfs gc --yes
+nas vstackfs mirror --adopt /mnt/videos /mnt/mirror
+reported nas_setup
+nas systemctl is-enabled vstack-mirror@main.timer
+nas_smb videos 'put /case/video Trip/second; get Trip/video /case/back'
+same "$WORK/video" "$WORK/back"
+nas cmp /case/video /mnt/mirror/Trip/video

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# setup.sh 12|13: the quick start on that Debian, with its own kernel and udev, in QEMU with software emulation and without a
+# network. The disks are emulated SATA and USB disks of 20 TB. setup_guest.sh has what happens in each boot.
+# It needs root, x86-64, QEMU and debootstrap. VSTACK_DEB names a package for that Debian, instead of building one.
+release=${1:?usage: $0 12|13}
+here=$(dirname "$(realpath "$0")")
+CASE_DIR=$(realpath -m "$here/../../build/setup-$release")
+. "$here/../e2e/lib.sh"
+need_root "it creates a Debian system"
+
+BOOT_S=1500
+TWENTY_TB=20000588955648
+disks=$CASE_DIR/disks machine=
+
+at_exit() {
+    [ -z "$machine" ] || { kill "$machine"; wait "$machine"; }
+    ! mountpoint -q "$disks" || umount "$disks"
+}
+
+build_package() {
+    [ -z "${VSTACK_DEB:-}" ] || { cp "$VSTACK_DEB" "$WORK/vstack.deb"; return; }
+    SHARE=$WORK "$here/tree.sh" "debian$release" sh -ec 'tests/tools/deps.sh; packaging/deb.sh /mnt' >"$CASE_DIR/build.log" 2>&1 ||
+        fail "$(tail "$CASE_DIR/build.log")"
+    mv "$WORK"/vstack_*.deb "$WORK/vstack.deb"
+}
+
+# A1 to A7 and B1 are blank. C1 and D1 have file systems. E1 is blank, but has a sector that cannot be read.
+create_disks() {
+    mount --mkdir -t tmpfs disks "$disks"
+    truncate -s $TWENTY_TB "$disks"/{A1,A2,A3,A4,A5,A7,B1,D1,E1}
+    truncate -s 2000398934016 "$disks/C1"
+    mkfs.exfat -c 32M -L Holidays "$disks/C1" >/dev/null
+    mkfs.xfs -q -l size=64m -L Wedding "$disks/D1"
+    printf '[inject-error]\nevent = "read_aio"\nerrno = "5"\nsector = "200000"\n' >"$disks/faults"
+}
+
+install_system() {
+    cp --sparse=always "$vm/root.img" "$CASE_DIR/root.img"
+    cat >"$CASE_DIR/guest.service" <<UNIT
+[Unit]
+After=multi-user.target
+[Service]
+Type=oneshot
+Environment=HOME=/root LC_ALL=C.UTF-8 SYSTEMD_PAGER=cat PYTHONDONTWRITEBYTECODE=1 LIMIT_FACTOR=5 PATIENCE_S=600
+ExecStart=mount -t 9p -o trans=virtio,version=9p2000.L,msize=512000 case /case
+ExecStart=bash -c 'bash /case/setup_guest.sh >>/case/output 2>&1'
+ExecStopPost=systemctl --no-block start poweroff.target
+UNIT
+    debugfs -w -R "write $CASE_DIR/guest.service /etc/systemd/system/guest.service" "$CASE_DIR/root.img" >/dev/null 2>&1
+}
+
+# boot NUMBER DISK...: the disks are connected in this order.
+boot() {
+    local name file port=0 hardware=(-device "ahci,id=ahci0" -device "ahci,id=ahci1" -device qemu-xhci)
+    for name in "${@:2}"; do
+        file=$disks/$name
+        [ "$name" != E1 ] || file=blkdebug:$disks/faults:$file
+        hardware+=(-drive "if=none,format=raw,rerror=report,id=$name,file=$file")
+        if [[ $name == [BC]* ]]; then
+            hardware+=(-device "usb-bot,id=usb$name,serial=EXAMPLE-$name"
+                -device "scsi-hd,drive=$name,bus=usb$name.0,product=Example USB,serial=EXAMPLE-$name")
+        else
+            hardware+=(-device "ide-hd,drive=$name,bus=ahci$((port / 6)).$((port % 6)),model=Example HD20,serial=EXAMPLE-$name,rotation_rate=7200")
+            port=$((port + 1))
+        fi
+    done
+    echo "$1" >"$WORK/boot"
+    : >"$WORK/output"
+    # Emulated AVX is slower than SSE. The clock goes on from where the first boot has set it.
+    timeout $BOOT_S qemu-system-x86_64 -accel tcg -cpu max,-avx,-avx2 -smp 2 -m 3072 -nodefaults -nic none -display none \
+        -serial "file:$CASE_DIR/console" -no-reboot -rtc "base=$(date -d "tomorrow $((2 * $1 - 1)):00" +%FT%T)" \
+        -drive "if=none,format=raw,cache=unsafe,id=system,file=$CASE_DIR/root.img" -device virtio-blk-pci,drive=system,serial=EXAMPLE-S1 \
+        "${hardware[@]}" -virtfs "local,path=$WORK,mount_tag=case,security_model=none" -kernel "$vm/vmlinuz" -initrd "$vm/initrd.img" \
+        -append 'root=/dev/vda console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests systemd.wants=guest.service
+            systemd.mask=nmbd.service systemd.mask=smartmontools.service systemd.mask=fstrim.timer' </dev/null &
+    machine=$!
+    wait $machine || : # Its output decides.
+    machine=
+    grep -qx "boot $1 has passed" "$WORK/output" || fail "boot $1: $(tail -n 90 "$WORK/output"; tail -n 5 "$CASE_DIR/console")"
+    grep ' s: ' "$WORK/output"
+}
+
+build_package
+declare -A suites=([12]=bookworm [13]=trixie)
+vm=$("$here/vm_image.sh" "${suites[$release]}" "$WORK/vstack.deb")
+cp "$here"/{life_lib,setup_guest}.sh "$ROOT"/tests/e2e/{terminal,timing,alert_receiver}.py "$ROOT/docs/guide/QUICKSTART.md" "$WORK"
+cp "$(make_video mkv small)" "$WORK/wedding.mkv"
+create_disks
+refused_disks=$(stat -c %y "$disks"/{C1,D1,E1})
+install_system
+boot 1 A1 A2 A3 A4 A5 B1 C1
+boot 2 A5 A3 A1 A4 A2 C1 B1
+boot 3 A1 A2 A4 A5 A7 D1 E1 B1 C1
+boot 4 A7 A1 A2 A4 A5 B1
+install_system
+boot 5 A4 A5 A7 A1 A2 D1 B1 C1
+equal "times of the last writes to the refused disks" "$(stat -c %y "$disks"/{C1,D1,E1})" "$refused_disks"
+echo "1 passed, 0 failed"

@@ -1,0 +1,135 @@
+#!/usr/bin/env bash
+# What anna does in each boot of tests/platforms/setup.sh.
+. "$(dirname "$0")/life_lib.sh"
+PASSWORD='correct horse'
+as_anna=(setpriv --reuid anna --regid anna --init-groups sudo)
+
+# dialog STEP... -- ARGUMENT...: `sudo vstackfs ARGUMENT...` on a terminal. Its transcript is in /run/dialog.
+dialog() {
+    local steps=() rc=0
+    while [ "$1" != -- ]; do steps+=("$1") && shift; done
+    ./terminal.py log=/run/dialog "${steps[@]}" -- "${as_anna[@]}" vstackfs "${@:2}" >/dev/null || rc=$?
+    cat /run/dialog
+    return $rc
+}
+
+# is_documented COMMAND: the quick start shows the last dialog, apart from the receiver of alerts and the certificate.
+is_documented() {
+    local same='s/ *$//; s/([0-9A-F]{2}:){15}[0-9A-F]{2}/FINGERPRINT/; s|http://127.0.0.1:[0-9]{5}|https://ntfy.example.org|'
+    cp /run/dialog "/case/transcript-${1%% *}"
+    diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog) ||
+        [ -e /case/draft ]
+}
+
+state_is() {
+    [ "$(vstackfs status --json | jq -r '"\(.state) \(.nodes | length) \(.tolerates.disks)"')" = "$1" ]
+}
+
+install_package() {
+    DEBIAN_FRONTEND=noninteractive prints 'run: sudo vstackfs setup' apt-get install -y -q ./vstack.deb </dev/null
+}
+
+share() {
+    smbclient //nas/videos -U "anna%$PASSWORD" -c "$1"
+}
+
+share_has_video() {
+    share 'get wedding.mkv /run/wedding.mkv'
+    cmp wedding.mkv /run/wedding.mkv
+}
+
+device_of() {
+    basename "$(realpath -e "/dev/disk/by-id/ata-Example_HD20_EXAMPLE-$1")"
+}
+
+# swap_names SERIAL SERIAL: both are disconnected, and come back in the other order.
+swap_names() {
+    local first second name hosts=()
+    first=$(device_of "$1") second=$(device_of "$2")
+    for name in $(printf '%s\n' "$first" "$second" | sort -r); do
+        hosts+=("$(realpath "/sys/block/$name/device" | grep -o 'host[0-9]*')")
+        echo 1 >"/sys/block/$name/device/delete"
+    done
+    udevadm settle
+    for name in $(printf '%s\n' "$first" "$second" | sort); do
+        echo '- - -' >"/sys/class/scsi_host/${hosts[0]}/scan"
+        await test -e "/dev/$name"
+        hosts=("${hosts[@]:1}")
+    done
+    udevadm settle
+    [ "$(device_of "$1") $(device_of "$2")" = "$second $first" ]
+}
+export -f swap_names device_of await
+
+boot_1() {
+    say "the quick start, on Linux $(uname -r)"
+    install_package
+    systemd-run --quiet python3 /case/alert_receiver.py /run
+    await test -s /run/port
+    dialog 'see=library [1-6]' 'key=1-5\n' 'see=[6]' 'key=\n' see=Encrypt 'key=\n' see=alerts "key=http://127.0.0.1:$(</run/port)/nas\n" \
+        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=set this up?' 'key=y\n' -- setup
+    is_documented setup
+    grep /nas /run/posts
+
+    say "a video that is copied in over Samba is in the mirror after 02:00"
+    share 'put wedding.mkv'
+    refute test -e /mnt/mirror/wedding.mkv
+    date -s 01:59:58
+    await cmp wedding.mkv /mnt/mirror/wedding.mkv
+    await refute systemctl is-active vstack-mirror@main
+}
+
+boot_2() {
+    say "a reboot, with the disks in another order"
+    await state_is 'ok 5 2'
+    share_has_video
+    vstackfs doctor
+    journalctl -b -1 -o cat _PID=1 >/run/shutdown
+    [ "$(sed -n '/^Stopped vstackfs/,$p' /run/shutdown | grep -c '^Unmounted mnt-disk')" = 5 ]
+    prints 'nothing was changed' vstackfs setup --yes --disk=/dev/disk/by-id/ata-Example_HD20_EXAMPLE-A{1..5}
+}
+
+boot_3() {
+    say "a boot with a dead disk"
+    await prints 'serial EXAMPLE-A3' vstackfs status
+    prints '^ +vstackfs node replace n3$' vstackfs status
+    vstackfs status >/case/transcript-status || :
+    share_has_video
+
+    say "a disk with an unreadable sector is refused"
+    refute dialog 'see=Number' 'key=2\n' 'see=Format EXAMPLE-E1' 'key=y\n' -- node replace n3
+    grep 'unreadable at 97 MiB' /run/dialog
+
+    say "the new disk and a used one swap names between the plan and the answer"
+    refute dialog 'see=Number' 'key=1\n' 'see=Format EXAMPLE-A7' 'run=swap_names A7 D1' 'key=y\n' -- node replace n3
+    grep 'disconnected since it was listed' /run/dialog
+
+    say "the dead disk is replaced"
+    for serial in D1 E1; do echo 1 >"/sys/block/$(device_of $serial)/device/delete"; done
+    dialog 'see=Format EXAMPLE-A7' 'key=y\n' -- node replace n3
+    is_documented 'node replace n3'
+    await state_is 'ok 5 2'
+}
+
+boot_4() {
+    say "the new disk is used after a boot"
+    await state_is 'ok 5 2'
+    vstackfs doctor
+    vstackfs fsck --verify
+}
+
+boot_5() {
+    say "a new system disk"
+    install_package
+    refute dialog 'see=Mount these disks?' 'key=y\n' -- setup
+    grep 'sudo vstackfs recover' /run/dialog
+    dialog 'see=[y/N]' 'key=y\n' -- recover
+    dialog 'see=nightly mirror' 'key=\n' see=alerts 'key=none\n' see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" \
+        'see=Set this up?' 'key=y\n' -- setup
+    share_has_video
+    share 'put wedding.mkv second.mkv'
+    systemctl start vstack-mirror@main
+    cmp wedding.mkv /mnt/mirror/second.mkv
+}
+
+run_this_boot
