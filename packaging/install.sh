@@ -67,6 +67,7 @@ put 644 "$prefix/lib/systemd/system/vstack-smart.timer" configured vstack-smart.
 put 644 "$prefix/lib/systemd/system/vstack-mirror@.timer" configured vstack-mirror@.timer
 put 755 "$prefix/lib/vstack/smart" cat "$here/smart.sh"
 put 755 "$prefix/lib/vstack/unit-helper" configured unit-helper.sh
+put 644 "$prefix/lib/udev/rules.d/90-vstack.rules" configured disks.rules
 put 644 "$prefix/lib/sysusers.d/vstack.conf" configured sysusers.conf
 put 644 "$share/bash-completion/completions/vstackfs" configured completion.bash
 put 644 "$share/zsh/vendor-completions/_vstackfs" configured completion.zsh

@@ -3,6 +3,7 @@
 #
 #   unit-helper prepare UNIT OWNER DATA [OPTION...]   before each start
 #   unit-helper started UNIT DATA                     after each successful start
+#   unit-helper disk UUID                             by udev, for each file system that appears
 #
 # The paths of a unit are in its settings, where RequiresMountsFor= cannot see them, so `prepare` waits for their mount
 # units. `started` records DATA on the system disk. From then on `prepare` sets EXISTING=--existing for the unit, so
@@ -133,8 +134,14 @@ started)
     printf '%s\n' "$data" >>"$record"
     sync "$record" "${record%/*}"
     ;;
+disk)
+    # Only a line that names the library's unit is V-Stack's. findmnt escapes as \xNN, which the printf of coreutils decodes.
+    grep -qsF -- "UUID=$2" /etc/fstab || exit 0
+    target=$(findmnt --fstab -rnf -o TARGET -S "UUID=$2" -O x-systemd.before=vstackfs.service,nonoauto) || exit 0
+    printf 'SYSTEMD_WANTS=%s\n' "$(systemd-escape --path --suffix=mount -- "$(env printf '%b' "$target")")"
+    ;;
 *)
-    echo "usage: $0 prepare UNIT OWNER DATA [OPTION...] | started UNIT DATA" >&2
+    echo "usage: $0 prepare UNIT OWNER DATA [OPTION...] | started UNIT DATA | disk UUID" >&2
     exit 2
     ;;
 esac

@@ -87,6 +87,17 @@ boot_2() {
     journalctl -b -1 -o cat _PID=1 >/run/shutdown
     [ "$(sed -n '/^Stopped vstackfs/,$p' /run/shutdown | grep -c '^Unmounted mnt-disk')" = 5 ]
     prints 'nothing was changed' vstackfs setup --yes --disk=/dev/disk/by-id/ata-Example_HD20_EXAMPLE-A{1..5}
+
+    say "a disk that appears late is mounted and used"
+    local name host
+    name=$(device_of A2)
+    host=$(realpath "/sys/block/$name/device" | grep -o 'host[0-9]*')
+    systemctl stop vstackfs mnt-disk2.mount
+    echo 1 >"/sys/block/$name/device/delete"
+    systemctl start vstackfs
+    prints 'disk n2 is down' vstackfs status
+    echo '- - -' >"/sys/class/scsi_host/$host/scan"
+    await state_is 'ok 5 2'
 }
 
 boot_3() {

@@ -33,6 +33,12 @@ new_disk odd $((2048 * MIB - 512))
 equal "mode of fstab" "$(stat -c %a /etc/fstab)" 644
 equal "first line of fstab" "$(head -n 1 /etc/fstab)" '# without a newline'
 
+echo "== udev is told the mount unit of these disks, and of no other"
+wanted_by() { sh "$ROOT/packaging/unit-helper.sh" disk "$1"; }
+printf 'UUID=%s /mnt/other xfs nofail,%s 0 0\n' 1111 ro 2222 noauto,x-systemd.before=vstackfs.service >>/etc/fstab
+equal "unit of a disk" "$(wanted_by "$(blkid -p -o value -s UUID "$(partition_of native)")")" SYSTEMD_WANTS=mnt-disk3.mount
+equal "units of others" "$(wanted_by 1111; wanted_by 2222; wanted_by 3333)" ''
+
 echo "== the same disk again"
 cp /etc/fstab "$WORK/fstab"
 refute add large
