@@ -316,11 +316,12 @@ test-unit: $(TEST_PROGRAMS) ## unit and contract tests (FOLDER=node: of that fol
 
 # NAME=VARIANT: docs/images/NAME.webp is that picture of tests/e2e/web_screens.py.
 SCREENSHOTS := storage=storage-1366-light problems=problems-1366-light problems-phone=problems-390-dark posters=posters-1366-dark \
-    photos-phone=undo-390-light player=player-1366-light trash=trash-1366-light
+    photos-phone=undo-390-light player=player-1366-light trash=trash-1366-light replace=replace-1366 settings=settings-1366
 screenshots: $(BUILT_PROGRAMS) ## those of the web page in docs/images, made by its test; all others stay in $(BUILD)/screenshots
 	@tests/tools/js_tools.sh --install >/dev/null && mkdir -p $(BUILD)/screenshots docs/images
 	@unshare --mount sh -c 'mount -t tmpfs tmpfs /mnt && mkdir /mnt/videos && CASE_DIR=/mnt/videos exec "$$@"' - \
 	    env SHOTS=$(abspath $(BUILD))/screenshots bash tests/e2e/cases/web_screens.sh
+	@SHOTS=$(abspath $(BUILD))/screenshots bash tests/e2e/cases/web_settings.sh
 	@for s in $(SCREENSHOTS); do ffmpeg -nostdin -v error -y -i $(BUILD)/screenshots/$${s#*=}.png -quality 85 docs/images/$${s%=*}.webp || exit 1; done
 
 test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real mount (CASE=word: those with it in their name)

@@ -34,6 +34,9 @@ ROOMS += fs/admin/bench
 # A mount's web application: the server, authentication, and the HTML and scripts in fs/web/page
 ROOMS += fs/web
 
+# The web server's sandbox, and its requests to the helper outside it
+ROOMS += fs/confine
+
 # FUSE callbacks, each of which decodes a request, calls a lower layer and replies once
 ROOMS += fs/mount/fuse
 
@@ -174,6 +177,9 @@ ROOMS += common/http
 
 # Encryption at rest; keys, passwords and signatures
 ROOMS += common/crypt
+
+# Text for people: character sets, and the folding and order of names
+ROOMS += common/text
 
 # Operating system wrappers: threads, files, services and logs
 ROOMS += common/os

@@ -1,9 +1,12 @@
 /* file_kind: the table of extensions, and the rule for sidecar files. */
 #include "common/base/file_kind.h"
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 #define ARTWORK_DIGITS_MAX 2 /* A longer number is more likely a date or a counter. */
+#define CAMERA_PREFIX_MAX  8
+#define CAMERA_DIGITS_MIN  4
 
 static const struct file_type types[] = {
     { ".3gp", FILE_KIND_VIDEO, FILE_PLAYABLE, NULL },
@@ -66,6 +69,8 @@ static const struct file_type types[] = {
     { ".png", FILE_KIND_IMAGE, FILE_UNLISTED, "image/png" },
     { ".webp", FILE_KIND_IMAGE, FILE_UNLISTED, "image/webp" },
     { ".gif", FILE_KIND_IMAGE, 0, "image/gif" },
+    { ".heic", FILE_KIND_IMAGE, FILE_HEIF, NULL },
+    { ".heif", FILE_KIND_IMAGE, FILE_HEIF, NULL },
     { ".tbn", FILE_KIND_IMAGE, 0, NULL },
     { ".thm", FILE_KIND_IMAGE, 0, NULL },
     { ".nfo", FILE_KIND_METADATA, FILE_UNLISTED, NULL },
@@ -153,6 +158,39 @@ bool file_is_folder_artwork(const char *name, size_t len)
     if (is_of_season) /* season01-poster.jpg */
         return is_one_of(dash + 1, (size_t)(name + stem - dash - 1), stems);
     return is_one_of(name, stem, stems);
+}
+
+/* IMG_0001, DSC01234, IMG_E0001, PXL_20260301_143000 or 2026-03-01 14.30.00 */
+static bool has_camera_name(const char *name, size_t stem)
+{
+    size_t at = 0, digits = 0;
+
+    while (at < stem && at < CAMERA_PREFIX_MAX &&
+           (isalpha((unsigned char)name[at]) || name[at] == '_' || name[at] == '-'))
+        at++;
+    while (at + digits < stem && isdigit((unsigned char)name[at + digits]))
+        digits++;
+    return digits >= CAMERA_DIGITS_MIN;
+}
+
+static bool ends_in_artwork_word(const char *name, size_t stem)
+{
+    const char *dash = memrchr(name, '-', stem);
+
+    return dash != NULL && isalpha((unsigned char)dash[1]) &&
+           is_artwork_suffix(dash, (size_t)(name + stem - dash));
+}
+
+bool file_may_be_photo(const char *name, size_t len, bool is_beside_mov)
+{
+    static const char *const jpeg[] = { ".jpg", ".jpeg", NULL };
+    const size_t stem = file_stem_bytes(name, len);
+
+    if ((file_type_of(name, len)->traits & FILE_HEIF) != 0)
+        return true;
+    if (!is_one_of(name + stem, len - stem, jpeg) || ends_in_artwork_word(name, stem))
+        return false;
+    return is_beside_mov || name[stem + 1] == 'J' || has_camera_name(name, stem);
 }
 
 bool file_is_sidecar(const char *name, size_t len, size_t stem)

@@ -32,6 +32,7 @@ enum file_trait {
     FILE_PLAYABLE = 1, /* the web player opens it: a video, sound, or text subtitles */
     FILE_UNLISTED = 2, /* the web interface does not list it */
     FILE_SEGMENT = 4,  /* HLS and DASH recorders use this extension */
+    FILE_HEIF = 8,     /* a photo that few browsers decode */
 };
 
 struct file_type {
@@ -61,6 +62,10 @@ bool file_is_sidecar_of(const char *name, size_t len, const char *video, size_t 
 
 /* Say whether media servers take this image for the artwork of its folder, such as poster.jpg. */
 bool file_is_folder_artwork(const char *name, size_t len);
+
+/* Say whether a camera may have taken this image, even if it is named like artwork: it is HEIF, or
+ * a JPEG with a camera's name, with an upper-case extension, or beside the .mov of a Live Photo. */
+bool file_may_be_photo(const char *name, size_t len, bool is_beside_mov);
 
 /* Say whether this is "._NAME", in which macOS keeps the extended attributes of NAME. */
 bool file_is_apple_double(const char *name, size_t len);

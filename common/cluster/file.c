@@ -99,6 +99,19 @@ bool cluster_file_is_of_units(const char *path)
     return path != NULL && strcmp(path, "/etc/vstack/cluster.json") == 0;
 }
 
+struct vs_json *cluster_file_machines(const char *path)
+{
+    const size_t bytes_max = 1u << 20;
+    VS_AUTO_FREE char *text = NULL;
+    struct vs_json *list;
+    size_t len;
+
+    if (!cluster_file_is_of_units(path) ||
+        text_file_load("/etc/vstack/machines.json", bytes_max, &text, &len) < 0)
+        return NULL;
+    return vs_json_parse(text, len, &list) == 0 ? list : NULL;
+}
+
 const char *cluster_file_start_advice(const char *path)
 {
     return cluster_file_is_of_units(path) ? "systemctl start vstack-meta@ID on each machine"

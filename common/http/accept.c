@@ -118,7 +118,7 @@ static struct answered *answered_oldest(struct http_accept *a)
 
 static void reserve(struct http_accept *a)
 {
-    a->reserve_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    a->reserve_fd = eventfd(0, EFD_CLOEXEC);
 }
 
 /* Close the answered connections whose time is over, and open the reserve descriptor again. */

@@ -1,5 +1,5 @@
 /* listen: a listening TCP socket for "HOST:PORT" ("[::1]:8080", "localhost:0"), and whether
- * other machines could reach it. For this folder only. */
+ * other machines could reach it. */
 #ifndef VS_COMMON_HTTP_LISTEN_H
 #define VS_COMMON_HTTP_LISTEN_H
 

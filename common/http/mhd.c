@@ -322,9 +322,10 @@ static void server_free(struct http_server *s)
 
 static int server_start(struct http_server *s, char why[VS_WHY_BYTES])
 {
-    int fd, r, before;
+    int fd = s->config.listen_fd, r = 0, before;
 
-    r = http_listen(s->config.listen, s->config.beyond_loopback, &fd, &s->port, why);
+    if (fd == 0)
+        r = http_listen(s->config.listen, s->config.beyond_loopback, &fd, &s->port, why);
     if (r < 0)
         return r;
     r = http_conns_init(&s->conns, s->config.connections_max, s->config.grace_ms * VS_NS_PER_MS,

@@ -7,10 +7,8 @@
  * has the whole request and replies, at once or later from any thread; end() frees the handler's
  * state. Failure: a faulty request is answered by a JSON sentence, {"error": ..., "code": ...}; a
  * client that exceeds a time limit is cut off, after a 408 where that is possible; too many
- * connections or bodies are refused with 503 and Retry-After.
- *
- * Limits, all in the configuration: connections, header, body and idle time, body size (before
- * memory is taken), memory of all bodies together.
+ * connections or bodies are refused with 503 and Retry-After. The limits are in the
+ * configuration; the size of a body is checked before memory is taken.
  *
  * Threads: begin, body, run and end run on the server's threads, one after the other for one
  * request, and must not block. http_reply*() from any thread, once per request: in begin (refuse),
@@ -61,6 +59,7 @@ struct http_route {
 struct http_server_config {
     const char *listen;   /* "HOST:PORT" or "[::1]:PORT"; port 0 chooses a free one */
     bool beyond_loopback; /* whether it may listen on addresses that other machines can reach */
+    int listen_fd; /* unless 0: a socket of http_listen() to take over, in place of these two */
     bool serves_browsers; /* whether headers may be large: cookies of all services of the host */
     /* Speak TLS 1.3 with members of this cluster alone; NULL: plain HTTP with everybody. */
     const struct http_identity *identity;

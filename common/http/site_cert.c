@@ -35,7 +35,8 @@ static int load(const char *folder, const char *name, char **ret, char *why)
     size_t len;
     int r = asprintf(&path, "%s/%s", folder, name) < 0 ? -ENOMEM : 0;
 
-    if (r == 0 && strcmp(name, SITE_CERT_KEY) == 0 && stat(path, &st) == 0 && (st.st_mode & 7) != 0)
+    if (r == 0 && strcmp(name, SITE_CERT_KEY) == 0 && text_file_stat(path, &st) == 0 &&
+        (st.st_mode & 7) != 0)
         return vs_explain(-EACCES, why,
                           "all users may read the private key %.300s; run chmod 600 %.100s, or "
                           "create a new one",

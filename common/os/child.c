@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -32,10 +33,22 @@ int vs_child_pipe(int fds[2])
     return -EMFILE;
 }
 
+/* This is the only variable that a child inherits. Without it, the web server of a test would see
+ * the real disks (fs/admin/disks/list.h). */
+static char *find_test_disks(void)
+{
+    static const char prefix[] = "VSTACK_TEST_DISKS=";
+
+    for (char **variable = environ; *variable != NULL; variable++)
+        if (strncmp(*variable, prefix, strlen(prefix)) == 0)
+            return *variable;
+    return NULL;
+}
+
 int vs_child_exec(const char *program, char *const argv[], int child_fd, int in, int out,
                   pid_t *ret)
 {
-    char *env[] = { NULL };
+    char *env[] = { find_test_disks(), NULL };
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attr;
     sigset_t none;

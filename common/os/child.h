@@ -14,7 +14,7 @@ struct vs_child {
     int to_fd, from_fd;
 };
 
-/* Execute `program`, without environment variables and with no signal blocked. It reads from
+/* Execute `program`, without this environment and with no signal blocked. It reads from
  * descriptor `child_fd` and writes to `child_fd` + 1. argv ends with NULL. */
 int vs_child_start(struct vs_child *ret, const char *program, char *const argv[], int child_fd);
 

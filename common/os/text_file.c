@@ -50,13 +50,13 @@ void text_file_stamp(const char *path, struct text_file_stamp *ret)
 {
     struct stat st = { .st_ino = 0 };
 
-    (void)stat(path, &st);
+    (void)text_file_stat(path, &st);
     *ret = (struct text_file_stamp){ st.st_ino, (uint64_t)st.st_size,
                                      (uint64_t)st.st_ctim.tv_sec * 1000000000 +
                                          (uint64_t)st.st_ctim.tv_nsec };
 }
 
-int text_file_load(const char *path, size_t bytes_max, char **ret_text, size_t *ret_len)
+static int load_directly(const char *path, size_t bytes_max, char **ret_text, size_t *ret_len)
 {
     /* A pipe that nobody writes to must not hold up the open, and is empty. */
     VS_AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -75,6 +75,28 @@ int text_file_load(const char *path, size_t bytes_max, char **ret_text, size_t *
     *ret_text = vs_take(&text);
     *ret_len = (size_t)len;
     return 0;
+}
+
+static int stat_directly(const char *path, struct stat *ret)
+{
+    return stat(path, ret) < 0 ? -errno : 0;
+}
+
+static struct text_file_source current_source = { stat_directly, load_directly };
+
+void text_file_set_source(const struct text_file_source *source)
+{
+    current_source = *source;
+}
+
+int text_file_stat(const char *path, struct stat *ret)
+{
+    return current_source.stat(path, ret);
+}
+
+int text_file_load(const char *path, size_t bytes_max, char **ret_text, size_t *ret_len)
+{
+    return current_source.load(path, bytes_max, ret_text, ret_len);
 }
 
 /* ---- saving a file ---- */

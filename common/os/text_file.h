@@ -11,6 +11,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 
 /* Read the whole file. *ret_text is on the heap and freed by the caller; it has *ret_len bytes and
@@ -29,6 +30,16 @@ struct text_file_stamp {
     uint64_t inode, bytes, changed_ns;
 };
 void text_file_stamp(const char *path, struct text_file_stamp *ret);
+
+/* stat(2), with a negative errno. */
+int text_file_stat(const char *path, struct stat *ret);
+
+/* A confined process has another one load and stat its files. Set it before any thread starts. */
+struct text_file_source {
+    int (*stat)(const char *path, struct stat *ret);
+    int (*load)(const char *path, size_t bytes_max, char **ret_text, size_t *ret_len);
+};
+void text_file_set_source(const struct text_file_source *source);
 
 /* Read until `len` bytes have arrived or the file or pipe ends. Returns the number of bytes read,
  * or a negative errno. */

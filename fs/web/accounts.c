@@ -53,7 +53,7 @@ static bool find_administrator(struct web *w, struct http_req *q, struct person 
         http_reply_error(q, 403, "disabled", "Users and share links need sign-in.");
         return false;
     }
-    return true;
+    return http_req_method(q) != HTTP_POST || people_confirm(q);
 }
 
 static void reply_list(struct http_req *q, const char *key, struct vs_json *list)

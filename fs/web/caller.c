@@ -1,16 +1,16 @@
 /* Identifies local users, and switches the file system identity of a thread. */
 #include "fs/web/caller.h"
 #include "common/base/cleanup.h"
+#include "fs/confine/sandbox.h"
+#include "fs/confine/unix_user.h"
 #include "meta/model/acl.h"
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
 #include <linux/inet_diag.h>
 #include <linux/limits.h>
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/fsuid.h>
@@ -18,9 +18,8 @@
 #include <sys/syscall.h>
 #include <sys/xattr.h>
 
-#define GROUPS_MAX   1024 /* A user in more groups is refused: a group can also deny access. */
-#define PASSWD_BYTES 16384
-#define NO_GROUP     65534 /* of a uid without an account */
+#define GROUPS_MAX UNIX_USER_GROUPS_MAX
+#define NO_GROUP   65534 /* of a uid without an account */
 
 #ifndef SYS_setgroups32
 #define SYS_setgroups32 SYS_setgroups
@@ -103,25 +102,20 @@ bool caller_equals(const struct caller *a, const struct caller *b)
 /* Find the ids of `c`, whose supplementary groups go into `groups`. */
 static int look_up(const struct caller *c, gid_t groups[GROUPS_MAX], struct acl_user *ret)
 {
-    char text[PASSWD_BYTES];
-    struct passwd entry, *found = NULL;
-    int count = GROUPS_MAX, r = 0;
+    struct unix_user user;
+    int r;
 
     *ret = (struct acl_user){ .uid = geteuid(), .gid = getegid(), .groups = groups };
     if (c->kind == CALLER_SERVER)
         return 0;
-    if (c->kind == CALLER_UID)
-        r = getpwuid_r(c->uid, &entry, text, sizeof(text), &found);
-    else if (c->kind == CALLER_NAME)
-        r = getpwnam_r(c->name, &entry, text, sizeof(text), &found);
-    if (found == NULL) {
+    r = c->kind != CALLER_UNKNOWN ? unix_user_find(c->name, c->uid, &user) : -EACCES;
+    if (r < 0) {
         ret->uid = c->uid;
         ret->gid = NO_GROUP;
-        return c->kind == CALLER_UID && (r == 0 || r == ENOENT) ? 0 : -EACCES;
+        return c->kind == CALLER_UID && r == -ENOENT ? 0 : -EACCES;
     }
-    if (getgrouplist(entry.pw_name, entry.pw_gid, groups, &count) < 0)
-        return -EACCES;
-    *ret = (struct acl_user){ entry.pw_uid, entry.pw_gid, groups, (size_t)count, false };
+    memcpy(groups, user.groups, sizeof(user.groups));
+    *ret = (struct acl_user){ user.uid, user.gid, groups, (size_t)user.group_count, false };
     return 0;
 }
 
@@ -182,7 +176,7 @@ int caller_check_file(int fd, unsigned access)
     VS_AUTO_FREE void *acl = NULL;
     struct ns_attr attr;
     struct stat st;
-    char link[32];
+    char link[WEB_FD_PATH_BYTES];
     ssize_t len;
 
     if (!current.is_checked)
@@ -190,7 +184,7 @@ int caller_check_file(int fd, unsigned access)
     acl = malloc(XATTR_SIZE_MAX);
     if (current.is_refused || acl == NULL || fstat(fd, &st) < 0)
         return -EACCES;
-    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd); /* fgetxattr(2) refuses O_PATH. */
+    web_fd_path(fd, link); /* fgetxattr(2) refuses O_PATH. */
     len = getxattr(link, ACL_ACCESS_XATTR, acl, XATTR_SIZE_MAX);
     if (len < 0 && errno != ENODATA && errno != EOPNOTSUPP)
         return -EACCES;

@@ -3,8 +3,8 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "fs/web/name_fold.h"
-#include "fs/web/name_order.h"
+#include "common/text/name_fold.h"
+#include "common/text/name_order.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include <dirent.h>
@@ -76,7 +76,7 @@ static int entry_order(const void *a, const void *b)
 
 /* ---- artwork ---- */
 
-/* The name of a video without its extension; it has no NUL. */
+/* The name of a video and its length without the extension. */
 struct stem {
     const char *text;
     size_t len;
@@ -97,12 +97,13 @@ static bool is_artwork(const char *name, const struct stem *videos, size_t count
 
     for (struct stem stem = { name, 1 }; stem.len < len; stem.len++) {
         const bool may_end_here = name[stem.len] == '.' || name[stem.len] == '-';
+        const struct stem *video =
+            may_end_here ? bsearch(&stem, videos, count, sizeof(stem), stem_order) : NULL;
 
-        if (may_end_here && bsearch(&stem, videos, count, sizeof(stem), stem_order) != NULL &&
-            file_is_sidecar(name, len, stem.len))
-            return true;
+        if (video != NULL && file_is_sidecar(name, len, stem.len))
+            return !file_may_be_photo(name, len, strcasecmp(video->text + video->len, ".mov") == 0);
     }
-    return file_is_folder_artwork(name, len);
+    return file_is_folder_artwork(name, len) && !file_may_be_photo(name, len, false);
 }
 
 /* Leave out the images that belong to a video or to the folder. The others are photos. */

@@ -1,13 +1,15 @@
 /* GET /frame?path=: a picture for a film or folder.
  *
  * Happy path: a picture lies beside the film, as media servers keep them. Else one is decoded, by a
- * child process (ingest/cut/child_picture.c), FRAMES_AT_ONCE at the same time; browsers keep it.
- * That process also scales down an image that is too large for a thumbnail.
+ * child process (ingest/cut/child_picture.c), FRAMES_AT_ONCE at the same time, and cached.
+ * That process also scales down an image that is too large for a thumbnail. With large=1, it
+ * converts a HEIF photo for the whole screen.
  * Failure modes: 204 if there is no picture, which browsers do not report as an error of the page.
  */
 #include "common/base/buf.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
+#include "fs/web/frame_cache.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/view.h"
 #include "fs/web/web.h"
@@ -16,8 +18,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
 
 #define FRAME_FILE_BYTES_MAX (64u << 10) /* A larger image is scaled down. */
+#define FRAME_JPEG_BYTES_MAX (8u << 20)
 #define SAMPLE_DEPTH_MAX     3
 #define FRAMES_AT_ONCE       2 /* pictures that are decoded at the same time */
 
@@ -45,14 +49,18 @@ struct frame_task {
     struct http_req *q;
     int fd;
     bool is_artwork; /* It can change without the URL, which has the time of its video. */
+    enum cutter_picture picture;
+    bool has_read, has_read_error;
     struct vs_buf jpeg;
 };
 
 static int64_t frame_read(void *arg, uint64_t offset, void *dst, size_t len)
 {
-    const struct frame_task *t = arg;
+    struct frame_task *t = arg;
     ssize_t n = pread(t->fd, dst, len, (off_t)offset);
 
+    t->has_read = true;
+    t->has_read_error = n < 0;
     return n < 0 ? -errno : n;
 }
 
@@ -60,22 +68,12 @@ static int frame_piece(void *arg, const void *bytes, size_t len)
 {
     struct frame_task *t = arg;
 
-    return vs_buf_append(&t->jpeg, bytes, len, CUTTER_PIECE_BYTES);
+    return vs_buf_append(&t->jpeg, bytes, len, FRAME_JPEG_BYTES_MAX);
 }
 
-static void frame_decode(struct vs_job *job)
+/* Reply, and free the task. */
+static void frame_finish(struct frame_task *t)
 {
-    struct frame_task *t = vs_container_of(job, struct frame_task, job);
-    struct cutter_view v = { .arg = t, .read = frame_read, .piece = frame_piece };
-    struct cutter *cutter;
-    struct stat st;
-
-    (void)caller_assume(&caller_server); /* The file is open, and the parser is shared. */
-    cutter = view_cutter();
-    if (cutter != NULL && web_check_file(t->fd, &st) == 0) {
-        v.file_bytes = (uint64_t)st.st_size;
-        (void)cutter_view(cutter, &v); /* Without a picture `jpeg` stays empty. */
-    }
     if (t->jpeg.len > 0) {
         http_reply_header(t->q, "Cache-Control",
                           t->is_artwork ? "private, max-age=600" : "private, max-age=86400");
@@ -84,8 +82,56 @@ static void frame_decode(struct vs_job *job)
         reply_none(t->q);
     }
     vs_buf_close(&t->jpeg);
-    close(t->fd);
+    vs_cleanup_fd(&t->fd);
     free(t);
+}
+
+static void decode_and_cache(struct frame_task *t, struct cutter *cutter, const struct stat *st)
+{
+    const struct cutter_view v = { .picture = t->picture,
+                                   .file_bytes = (uint64_t)st->st_size,
+                                   .arg = t,
+                                   .read = frame_read,
+                                   .piece = frame_piece };
+    const int r = cutter_view(cutter, &v);
+    /* A missing disk or decoder, or a busy machine, is worth another attempt. */
+    const bool is_undecodable = r == -EPIPE && t->has_read && !t->has_read_error;
+
+    if (r < 0)
+        t->jpeg.len = 0;
+    if (t->picture != CUTTER_HEIF_LARGE && (r == 0 || is_undecodable))
+        frame_cache_put(st, &t->jpeg);
+}
+
+static void frame_decode(struct vs_job *job)
+{
+    struct frame_task *t = vs_container_of(job, struct frame_task, job);
+    struct cutter *cutter;
+    struct stat st;
+
+    (void)caller_assume(&caller_server); /* The file is open, and the parser is shared. */
+    cutter = view_cutter();
+    if (cutter != NULL && web_check_file(t->fd, &st) == 0)
+        decode_and_cache(t, cutter, &st);
+    frame_finish(t);
+}
+
+/* Check that the viewer may read this file. It is not opened, because that wakes its disks. The
+ * faccessat() of the C library may fall back to a check that ignores the viewer's identity. */
+static bool stat_if_readable(int folder, const char *path, struct stat *ret)
+{
+    VS_AUTO_FD int fd = web_open_below(folder, path, O_PATH);
+
+    if (fd < 0 || web_check_file(fd, ret) < 0)
+        return false;
+    if (caller_is_checked() && caller_check_file(fd, R_OK) < 0)
+        return false;
+    return syscall(SYS_faccessat2, fd, "", R_OK, AT_EMPTY_PATH | AT_EACCESS) == 0;
+}
+
+static bool is_heif(const char *path)
+{
+    return (sidecar_type(path)->traits & FILE_HEIF) != 0;
 }
 
 static bool is_requested(struct http_req *q, const char *path)
@@ -99,6 +145,8 @@ static bool is_requested(struct http_req *q, const char *path)
 static void frame_start(struct http_req *q, int folder, const char *path, bool is_image)
 {
     struct frame_task *t = calloc(1, sizeof(*t));
+    struct stat st;
+    bool is_cached;
 
     pthread_once(&frames.once, frames_start);
     if (t == NULL || frames.exec == NULL) {
@@ -106,14 +154,17 @@ static void frame_start(struct http_req *q, int folder, const char *path, bool i
         reply_none(q);
         return;
     }
-    *t = (struct frame_task){ .q = q, .is_artwork = is_image && !is_requested(q, path) };
-    t->fd = web_open_unwatched(folder, path);
-    if (t->fd < 0) {
-        free(t);
-        reply_none(q);
-        return;
-    }
-    vs_exec_run(frames.exec, &t->job, frame_decode);
+    *t = (struct frame_task){ .q = q, .fd = -1, .is_artwork = is_image && !is_requested(q, path) };
+    if (is_heif(path))
+        t->picture = web_get_flag(q, "large") ? CUTTER_HEIF_LARGE : CUTTER_HEIF_THUMBNAIL;
+    is_cached = t->picture != CUTTER_HEIF_LARGE && stat_if_readable(folder, path, &st) &&
+                frame_cache_get(&st, &t->jpeg);
+    if (!is_cached)
+        t->fd = web_open_unwatched(folder, path);
+    if (t->fd >= 0)
+        vs_exec_run(frames.exec, &t->job, frame_decode);
+    else
+        frame_finish(t);
 }
 
 /* ---- pictures beside films ---- */
@@ -122,15 +173,22 @@ static void frame_start(struct http_req *q, int folder, const char *path, bool i
 static bool frame_reply(int folder, struct http_req *q, const char *path)
 {
     struct stat st;
-    VS_AUTO_FD int fd = web_open_below(folder, path, O_RDONLY | O_NONBLOCK);
+    VS_AUTO_FD int fd = -1;
     void *memory;
 
-    if (fd < 0 || web_check_file(fd, &st) < 0 || st.st_size == 0)
-        return false;
-    if (st.st_size > FRAME_FILE_BYTES_MAX) {
+    if (!stat_if_readable(folder, path, &st)) { /* Before Linux 5.8, only an open can tell. */
+        fd = web_open_unwatched(folder, path);
+        if (fd < 0 || web_check_file(fd, &st) < 0)
+            return false;
+    }
+    if (st.st_size > FRAME_FILE_BYTES_MAX || is_heif(path)) {
         frame_start(q, folder, path, true);
         return true;
     }
+    if (fd < 0)
+        fd = web_open_unwatched(folder, path);
+    if (fd < 0 || st.st_size == 0)
+        return false;
     memory = http_req_memory(q, (size_t)st.st_size);
     if (memory == NULL || fd_read_all(fd, memory, (size_t)st.st_size) != (ssize_t)st.st_size) {
         http_reply_error(q, 503, "busy", "'%.300s' cannot be read now; try again.", path);

@@ -1,12 +1,13 @@
 /* Reads and rewrites the file of share links. */
 #include "fs/web/link_list.h"
 #include "common/base/clock.h"
+#include "fs/confine/own_files.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define SUFFIX           ".links"
+#define SUFFIX           OWN_FILES_LINKS_SUFFIX
 #define GRANTED          "granted "
 #define REVOKED          "revoked "
 #define STATE_BYTES      (sizeof(GRANTED) - 1)

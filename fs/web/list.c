@@ -14,8 +14,8 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/os/conf.h"
-#include "fs/web/name_fold.h"
-#include "fs/web/name_order.h"
+#include "common/text/name_fold.h"
+#include "common/text/name_order.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -112,10 +112,10 @@ static void copy_member(struct vs_json *to, const char *name, const struct vs_js
  * its length, with a NUL behind it, or a negative value. */
 static ssize_t row_attr(int fd, const char *name, char text[INFO_BYTES])
 {
-    char path[32];
+    char path[WEB_FD_PATH_BYTES];
     ssize_t n;
 
-    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    web_fd_path(fd, path);
     n = getxattr(path, name, text, INFO_BYTES - 1);
     text[n > 0 ? n : 0] = '\0';
     return n;
@@ -184,9 +184,9 @@ enum sort { SORT_NAME, SORT_DATE, SORT_SIZE, SORT_LENGTH, SORT_CHANGED, SORT_CRE
 /* Read an attribute that is a decimal number, times `scale`. False: the file has none. */
 static bool attr_number(int fd, const char *name, int64_t scale, int64_t *ret)
 {
-    char link[32], text[48] = "";
+    char link[WEB_FD_PATH_BYTES], text[48] = "";
 
-    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+    web_fd_path(fd, link);
     if (getxattr(link, name, text, sizeof(text) - 1) <= 0 || strspn(text, "0123456789") > 10)
         return false;
     *ret = (int64_t)(strtod(text, NULL) * (double)scale);

@@ -105,6 +105,12 @@ static bool check_visible(struct http_req *q, const struct target *t)
     return false;
 }
 
+/* A loss that bypasses the trash cannot be undone. False: the request was answered. */
+static bool may_remove(const struct web *w, struct http_req *q, const struct target *t)
+{
+    return people_is_confirmed(q) || web_trash_keeps(w, t->path) || people_confirm(q);
+}
+
 /* ---- all names of a directory ---- */
 
 struct names {
@@ -227,6 +233,8 @@ static void move_answer(struct web *w, struct http_req *q)
         reply_failure(q, r, from.path);
         return;
     }
+    if (replaces && !may_remove(w, q, &to))
+        return;
     if (renameat2(from.dir, from.name, to.dir, to.name, replaces ? 0 : RENAME_NOREPLACE) < 0) {
         if (errno == EINVAL)
             http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from.path);
@@ -266,7 +274,7 @@ static void delete_answer(struct web *w, struct http_req *q)
     VS_AUTO_FD int folder = web_open_folder(w);
     AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
 
-    if (target_open(&t, folder, q, "path"))
+    if (target_open(&t, folder, q, "path") && may_remove(w, q, &t))
         reply_result(q, delete_tree(t.dir, t.name, 0), t.path);
 }
 
@@ -293,7 +301,7 @@ static void redundancy_answer(struct web *w, struct http_req *q)
     AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
     VS_AUTO_FD int fd = -1;
     const char *scheme = http_req_query(q, "scheme");
-    char link[32], now[SCHEME_BYTES] = "";
+    char link[WEB_FD_PATH_BYTES], now[SCHEME_BYTES] = "";
     struct vs_json *j;
 
     if (!target_open(&t, folder, q, "path"))
@@ -303,7 +311,7 @@ static void redundancy_answer(struct web *w, struct http_req *q)
         reply_failure(q, fd, t.path);
         return;
     }
-    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd); /* fsetxattr(2) refuses O_PATH. */
+    web_fd_path(fd, link); /* fsetxattr(2) refuses O_PATH. */
     scheme = scheme != NULL ? scheme : "";
     if (http_req_method(q) == HTTP_POST &&
         setxattr(link, XATTR_REDUNDANCY, scheme, strlen(scheme), 0) < 0) {

@@ -26,6 +26,10 @@
     FILE(viewer_js, "fs/web/page/", "viewer.js")                                                   \
     FILE(storage_js, "fs/web/page/", "storage.js")                                                 \
     FILE(disks_js, "fs/web/page/", "disks.js")                                                     \
+    FILE(disk_choice_js, "fs/web/page/", "disk-choice.js")                                         \
+    FILE(restore_js, "fs/web/page/", "restore.js")                                                 \
+    FILE(settings_js, "fs/web/page/", "settings.js")                                               \
+    FILE(lost_js, "fs/web/page/", "lost.js")                                                       \
     FILE(forms_js, "fs/web/page/", "forms.js")                                                     \
     FILE(selection_js, "fs/web/page/", "selection.js")                                             \
     FILE(main_js, "fs/web/page/", "main.js")                                                       \

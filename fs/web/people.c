@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
+#include "fs/confine/own_files.h"
 #include "fs/web/film_link.h"
 #include "fs/web/web.h"
 
@@ -49,17 +50,12 @@ void people_refresh_locked(struct people *p)
 int people_start(struct people **ret, const char *users_file, char why[VS_WHY_BYTES])
 {
     struct people *p = calloc(1, sizeof(*p));
-    int r = -ENOMEM;
 
     if (p != NULL)
         p->users_file = strdup(users_file);
-    if (p != NULL && p->users_file != NULL)
-        r = vs_exec_start(&p->hasher, "vs-sign-in", 1);
-    if (r < 0) {
-        if (p != NULL)
-            free(p->users_file);
+    if (p == NULL || p->users_file == NULL) {
         free(p);
-        return vs_explain(r, why, "users cannot sign in: %s", vs_err_text(r));
+        return vs_explain(-ENOMEM, why, "users cannot sign in: out of memory");
     }
     pthread_mutex_init(&p->lock, NULL);
     people_refresh_locked(p);
@@ -72,7 +68,8 @@ void people_stop(struct people *p)
 {
     if (p == NULL)
         return;
-    vs_exec_stop(p->hasher);
+    if (p->hasher != NULL)
+        vs_exec_stop(p->hasher);
     users_close(&p->users);
     free(p->sessions_text);
     free(p->links.text);
@@ -83,7 +80,7 @@ void people_stop(struct people *p)
 
 /* ---- the file of sessions ---- */
 
-#define SESSIONS_SUFFIX ".sessions"
+#define SESSIONS_SUFFIX OWN_FILES_SESSIONS_SUFFIX
 
 struct session_change {
     struct people *p;
@@ -128,7 +125,7 @@ static void session_change_locked(struct session_change *c)
 
         snprintf(name, sizeof(name), "%s" SESSIONS_SUFFIX, p->users_file);
         vs_warn("web page: %s: %s -> sessions end with this process", name, vs_err_text(r));
-        (void)unlink(name); /* It would bring back sessions that end from now on. */
+        (void)own_files_remove(name); /* It would bring back sessions that end from now on. */
         p->cannot_save = true;
         if (c->what == SESSION_BEGINS)
             sessions_end(&p->sessions, c->key); /* The failed edit may have begun it. */
@@ -252,7 +249,7 @@ static bool refuse(struct http_req *q, const struct person *who, enum user_role 
         http_reply_error(
             q, 403, "role",
             "%s may not do that here; it needs the role %s. An administrator can change "
-            "that under Account.",
+            "that under Settings.",
             who->name, user_role_word(role));
     return false;
 }

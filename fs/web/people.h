@@ -6,6 +6,7 @@
  *   GET  /api/me                      who asks, and what they may do
  *   POST /sign-in                     {"name": ..., "password": ...}; the answer has a cookie
  *                                     With "new_password", it also changes the password.
+ *                                     "page" and "confirm": see fs/web/confirmation.c
  *   POST /sign-out                    ends this session
  *   POST /api/link?path=&valid=7d     a link that plays this film without sign-in
  *   POST /api/stream-link?path=       a link to the file for another player
@@ -51,6 +52,10 @@ bool people_may_upload(struct http_req *q);
 bool people_is_user(struct http_req *q);
 /* Say whether people_who_manage() would admit the caller, without replying. */
 bool people_manages(struct http_req *q);
+/* Return whether the caller has just entered the password again, or need not. If neither,
+ * people_confirm() also replies with 403. */
+bool people_is_confirmed(struct http_req *q);
+bool people_confirm(struct http_req *q);
 /* Whose file permissions apply: the local user who has connected if there is no sign-in; otherwise
  * the Unix user of the signed-in user, or else of whoever made the link. */
 struct caller people_caller(struct http_req *q);

@@ -17,7 +17,7 @@
 
 struct people {
     char *users_file;
-    struct vs_exec *hasher; /* one thread, which checks passwords */
+    struct vs_exec *hasher; /* checks passwords; its thread starts at the first sign-in */
     pthread_mutex_t lock;   /* guards the fields from here on */
     unsigned waiting;
     bool is_loaded;
@@ -31,6 +31,7 @@ struct people {
     bool cannot_save; /* sessions are only in memory */
     struct link_list links;
     struct attempts attempts;
+    struct sessions confirmations; /* their keys are the tokens; by the monotonic clock */
 };
 
 struct person {
@@ -58,6 +59,9 @@ void people_set_session_locked(struct people *p, const struct user *user,
 void people_cookie_name(const struct http_req *q, char ret[PEOPLE_COOKIE_BYTES]);
 /* Read the key of the session from the cookie. False: there is none. */
 bool people_session_key(const struct http_req *q, uint8_t ret[SESSION_KEY_BYTES]);
+
+/* Make a new key that of a session of the page (fs/web/confirmation.c). */
+void people_mark_page_session(uint8_t key[SESSION_KEY_BYTES]);
 
 enum link_kind { LINK_SHARE, LINK_STREAM };
 /* Get the key that signs the links of user `name`, and the caller that they act as. With NULL it is

@@ -7,7 +7,9 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/http/listen.h"
 #include "common/page/page.h"
+#include "fs/confine/own_files.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
@@ -36,7 +38,8 @@ static unsigned web_routes_count;
 
 static void routes_add(const struct http_route *routes, unsigned count)
 {
-    for (unsigned i = 0; i < count && web_routes_count < WEB_ROUTES_MAX - 1; i++) {
+    VS_ASSERT(web_routes_count + count < WEB_ROUTES_MAX);
+    for (unsigned i = 0; i < count; i++) {
         VS_ASSERT(routes[i].begin != NULL); /* It says who may use the route (fs/web/people.h). */
         web_routes[web_routes_count++] = routes[i];
     }
@@ -114,46 +117,30 @@ static bool allows_others(const char *mountpoint)
     return allows;
 }
 
-/* Start the HTTP server, with sign-in if it is demanded: as an option, or because other machines
- * can reach the address. */
-static int serve(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
+/* Sign-in is demanded by an option, or because other machines can reach the address. */
+static int open_socket(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
-    struct http_server_config http = { .listen = config->listen,
-                                       .serves_browsers = true,
-                                       .routes = web_routes,
-                                       .route_count = web_routes_count,
-                                       .arg = &web,
-                                       .admit = admit,
-                                       .threads = WEB_HTTP_THREADS };
-    struct http_server *server;
-    char note[VS_WHY_BYTES] = "";
-    int r = 0;
+    bool needs_sign_in = config->always_sign_in;
+    int fd = -1, r = http_listen(config->listen, false, &fd, ret_port, why);
 
-    web.tls = config->tls != NULL;
-    if (web.tls)
-        r = http_site_cert_open(&http.site_cert, config->tls, why);
+    if (r == -EACCES && (config->beyond_loopback || web.tls)) {
+        needs_sign_in = true;
+        r = http_listen(config->listen, true, &fd, ret_port, why);
+    }
     if (r < 0)
         return r;
-    web_cert = http.site_cert;
-    web_hosts = config->hosts;
-    if (config->always_sign_in)
-        r = people_start(&web.people, config->users_file, note);
+    web_port = *ret_port;
+    why[0] = '\0';
+    own_files_name(needs_sign_in ? config->users_file : NULL, config->tls);
+    if (needs_sign_in)
+        r = people_start(&web.people, config->users_file, why);
     if (r == 0)
-        r = http_server_start(&server, &http, why);
-    if (r == -EACCES && (config->beyond_loopback || web.tls)) {
-        http.beyond_loopback = true;
-        r = web.people == NULL ? people_start(&web.people, config->users_file, note) : 0;
-        if (r == 0)
-            r = http_server_start(&server, &http, why);
-    }
-    if (r == 0)
-        web_port = *ret_port = http_server_port(server);
-    if (r == 0 || (web.people == NULL && note[0] != '\0'))
-        memcpy(why, note, sizeof(note));
+        return fd;
+    close(fd);
     return r;
 }
 
-int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
+int web_server_listen(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
 {
     const char *colon = strrchr(config->listen, ':');
     mode_t mask = umask(0);
@@ -177,16 +164,41 @@ int web_server_start(const struct web_config *config, uint16_t *ret_port, char w
     routes_add(web_manage_routes, web_manage_routes_count);
     routes_add(web_tree_routes, web_tree_routes_count);
     routes_add(web_admin_routes, web_admin_routes_count);
+    routes_add(web_action_routes, web_action_routes_count);
     routes_add(web_status_routes, web_status_routes_count);
     routes_add(web_upload_routes, web_upload_routes_count);
     routes_add(web_view_routes, web_view_routes_count);
     routes_add(web_people_routes, web_people_routes_count);
     web_routes[web_routes_count++] = web_page_route;
-    r = vs_exec_start(&web.exec, "vs-web", WEB_THREADS);
+    web_hosts = config->hosts;
+    web.tls = config->tls != NULL;
+    r = web.tls ? http_site_cert_open(&web_cert, config->tls, why) : 0;
+    return r < 0 ? r : open_socket(config, ret_port, why);
+}
+
+int web_server_start(int listen_fd, char why[VS_WHY_BYTES])
+{
+    const struct http_server_config http = { .listen = "",
+                                             .listen_fd = listen_fd,
+                                             .serves_browsers = true,
+                                             .site_cert = web_cert,
+                                             .routes = web_routes,
+                                             .route_count = web_routes_count,
+                                             .arg = &web,
+                                             .admit = admit,
+                                             .threads = WEB_HTTP_THREADS };
+    static struct http_server *server;
+    const int r = vs_exec_start(&web.exec, "vs-web", WEB_THREADS);
+
     if (r < 0)
         return vs_explain(r, why, "cannot start threads: %s", vs_err_text(r));
     handles_start(&web.handles, web.exec);
-    return serve(config, ret_port, why);
+    return http_server_start(&server, &http, why);
+}
+
+int web_server_open_library(void)
+{
+    return web_open_mount_point(&web);
 }
 
 void web_wait_for_end(const char *mountpoint, int parent_fd)

@@ -23,10 +23,17 @@ struct web_config {
     bool manages;    /* allow destructive actions even without sign-in */
 };
 
-/* Start the server. *ret_port is its port. It needs no answer of the mount, which may still be
- * starting. On error `why` is a sentence; on success it is one if nobody can sign in yet, or "".
- * There is no stop: the process ends. */
-int web_server_start(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES]);
+/* Load the certificate and the users, and return the listening socket. This starts no thread, and
+ * needs no response of the mount, which may still be starting. On error `why` is a sentence; on
+ * success it is one if nobody can sign in yet, or "". */
+int web_server_listen(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES]);
+/* Start to serve that socket. There is no stop: the process exits. */
+int web_server_start(int listen_fd, char why[VS_WHY_BYTES]);
+
+/* ---- for the helper, which is forked between those two ---- */
+
+/* Open the mount as the caller of this thread. -ENOTCONN: something else is at its path now. */
+int web_server_open_library(void);
 
 /* Return once the mount is unmounted, or its process has ended.
  *

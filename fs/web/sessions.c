@@ -81,6 +81,13 @@ const struct user *sessions_find(struct sessions *s, const struct users *users,
     return user;
 }
 
+bool sessions_is_recent(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES], int64_t now_ns)
+{
+    const struct session *i = find(s, key);
+
+    return i != NULL && now_ns - i->began_ns <= SESSION_RECENT_NS;
+}
+
 void sessions_end(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES])
 {
     struct session *i = find(s, key);

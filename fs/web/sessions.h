@@ -16,6 +16,7 @@
 #define SESSIONS_OF_USER_MAX 32u
 #define SESSION_KEY_BYTES    32
 #define SESSION_IDLE_NS      (INT64_C(24) * 3600 * 1000000000)
+#define SESSION_RECENT_NS    (INT64_C(5) * 60 * 1000000000)
 #define SESSION_NS           (INT64_C(30) * 24 * 3600 * 1000000000)
 
 struct session {
@@ -35,6 +36,8 @@ void sessions_begin(struct sessions *s, const struct user *user,
 /* Find the user whose session has this key, and note that it is used; NULL: there is none. */
 const struct user *sessions_find(struct sessions *s, const struct users *users,
                                  const uint8_t key[SESSION_KEY_BYTES], int64_t now_ns);
+/* Return whether the session began within the last SESSION_RECENT_NS. */
+bool sessions_is_recent(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES], int64_t now_ns);
 void sessions_end(struct sessions *s, const uint8_t key[SESSION_KEY_BYTES]);
 
 /* Say whether this is the first use of a session in an hour of the clock. Only those are saved. */

@@ -104,6 +104,7 @@ struct sign_in {
     char password[BODY_BYTES_MAX], address[INET6_ADDRSTRLEN];
     char new_password[BODY_BYTES_MAX];
     bool changes_password;
+    bool is_of_page, only_confirms;
 };
 
 /* `key` is that of the session; NULL ends the cookie. */
@@ -145,6 +146,17 @@ static int set_password(struct users *u, void *arg, char why[VS_WHY_BYTES])
     return r;
 }
 
+static void reply_token(struct http_req *q, const uint8_t token[SESSION_KEY_BYTES])
+{
+    char hex[2 * SESSION_KEY_BYTES + 1] = "";
+    struct vs_json *j = vs_json_object();
+
+    vs_hex(token, SESSION_KEY_BYTES, hex);
+    vs_json_set_text(j, "confirmation", hex);
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
+
 static void check_password(struct vs_job *job)
 {
     struct sign_in *s = vs_container_of(job, struct sign_in, job);
@@ -155,20 +167,27 @@ static void check_password(struct vs_job *job)
     bool is_right;
     int r = 0;
 
+    (void)caller_assume(&caller_server);
     (void)setpriority(PRIO_PROCESS, 0, HASHER_NICE); /* of this thread alone, on Linux */
     is_right = user_has_password(s->user.role != 0 ? &s->user : NULL, s->password);
     if (is_right && s->changes_password)
         r = users_change(p->users_file, why, set_password, s);
     vs_rand_system(key, sizeof(key));
+    if (s->is_of_page)
+        people_mark_page_session(key);
     pthread_mutex_lock(&p->lock);
     p->waiting--;
     if (is_right)
         attempts_succeed(&p->attempts, s->user.name, s->address);
-    if (is_right && r == 0)
+    if (is_right && s->only_confirms)
+        sessions_begin(&p->confirmations, &s->user, key, vs_now_ns(&vs_clock_system));
+    else if (is_right && r == 0)
         people_set_session_locked(p, &s->user, key);
     pthread_mutex_unlock(&p->lock);
     if (r < 0) {
         http_reply_error(s->q, 400, "refused", "The password was not changed: %s.", why);
+    } else if (is_right && s->only_confirms) {
+        reply_token(s->q, key);
     } else if (is_right) {
         memcpy(who.name, s->user.name, sizeof(who.name));
         set_cookie(s->q, key);
@@ -224,7 +243,9 @@ static bool begin_attempt(struct people *p, struct sign_in *s)
                          first_user_command(p, command));
         return false;
     }
-    if (p->waiting == PEOPLE_WAITING_MAX) {
+    if (p->hasher == NULL && vs_exec_start(&p->hasher, "vs-sign-in", 1) < 0)
+        p->hasher = NULL;
+    if (p->hasher == NULL || p->waiting == PEOPLE_WAITING_MAX) {
         http_reply_error(s->q, 503, "busy", "Too many concurrent sign-ins; try again soon.");
         return false;
     }
@@ -270,6 +291,8 @@ static void sign_in_run(struct http_req *q)
         password = vs_json_get_text(j, "new_password");
         s->changes_password = password != NULL;
         snprintf(s->new_password, sizeof(s->new_password), "%s", password != NULL ? password : "");
+        (void)vs_json_get_bool(j, "page", &s->is_of_page);
+        (void)vs_json_get_bool(j, "confirm", &s->only_confirms);
         client_address(q, s->address);
         if (begin_attempt(p, s)) {
             vs_exec_run(p->hasher, &s->job, check_password);
@@ -310,7 +333,7 @@ static void link_answer(struct web *w, struct http_req *q)
     bool is_tied;
     int fd, r;
 
-    if (!web_get_path(q, path))
+    if (!people_confirm(q) || !web_get_path(q, path))
         return;
     if (w->people == NULL || seconds < 0) {
         http_reply_error(q, 400, "valid",

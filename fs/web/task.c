@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "fs/confine/helper.h"
 #include "fs/mount/report/control.h"
 #include "fs/mount/snapshot/names.h"
 #include "fs/web/web.h"
@@ -79,7 +80,7 @@ static int check_mount_point(const struct web *w)
     return caller_check_parents(root, w->mountpoint + 1);
 }
 
-static int open_folder(const struct web *w)
+int web_open_mount_point(const struct web *w)
 {
     /* A private copy of the mount does not prevent an unmount, but only root may make one. For
      * others the mount is busy during the request. */
@@ -94,6 +95,19 @@ static int open_folder(const struct web *w)
     if (r < 0)
         close(fd);
     return r;
+}
+
+static int open_folder(const struct web *w)
+{
+    const struct caller *caller = caller_current();
+    struct helper_request request = { .verb = HELPER_OPEN_LIBRARY, .number = caller->uid };
+    int fd = -1, r;
+
+    if (geteuid() != 0 || !helper_is_connected())
+        return web_open_mount_point(w);
+    memcpy(request.name, caller->name, sizeof(caller->name));
+    r = helper_call(&request, NULL, NULL, &fd);
+    return r < 0 ? r : fd;
 }
 
 int web_open_folder(const struct web *w)
@@ -113,10 +127,10 @@ int web_open_folder(const struct web *w)
 
 static ssize_t path_of(int fd, char ret[WEB_PATH_BYTES])
 {
-    char link[32];
+    char link[WEB_FD_PATH_BYTES];
     ssize_t n;
 
-    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+    web_fd_path(fd, link);
     n = readlink(link, ret, WEB_PATH_BYTES);
     if (n < 0 || n == WEB_PATH_BYTES)
         return -ENAMETOOLONG;
@@ -140,9 +154,9 @@ mode_t web_new_mode(const struct web *w, int dir)
 {
     const mode_t shared = S_ISGID | S_IWGRP;
     struct stat st;
-    char link[32];
+    char link[WEB_FD_PATH_BYTES];
 
-    snprintf(link, sizeof(link), "/proc/self/fd/%d", dir);
+    web_fd_path(dir, link);
     if ((fstat(dir, &st) == 0 && (st.st_mode & shared) == shared) ||
         getxattr(link, ACL_DEFAULT_XATTR, NULL, 0) > 0)
         return 0777;

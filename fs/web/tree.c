@@ -48,10 +48,8 @@ struct tree {
 
 /* ---- the walk ---- */
 
-static void tree_end(struct http_req *q)
+static void tree_free(struct tree *t)
 {
-    struct tree *t = http_req_state(q);
-
     if (t == NULL)
         return;
     for (size_t i = 0; i < t->count; i++) {
@@ -62,6 +60,11 @@ static void tree_end(struct http_req *q)
     vs_cleanup_fd(&t->folder);
     free(t->v);
     free(t);
+}
+
+static void tree_end(struct http_req *q)
+{
+    tree_free(http_req_state(q));
 }
 
 static int tree_add(struct tree *t, const char *path)
@@ -200,16 +203,13 @@ static uint64_t days_kept_in(const struct web *w, const char *path, size_t len)
     return days;
 }
 
-static void deletion_answer(struct web *w, struct http_req *q)
+static uint64_t count_unkept_files(const struct web *w, const struct tree *t,
+                                   uint64_t *ret_days_max)
 {
-    const struct tree *t = tree_of(w, q, false);
     uint64_t unkept = 0, days = 0, days_max = 0;
     const char *dir = NULL; /* The walk lists the files of a directory together. */
     size_t dir_len = 0;
-    struct vs_json *j;
 
-    if (t == NULL)
-        return;
     for (const struct entry *e = t->v; e < t->v + t->count; e++) {
         const char *slash = strrchr(e->path, '/'), *name = slash != NULL ? slash + 1 : e->path;
         const size_t len = slash != NULL ? (size_t)(slash - e->path) : 0;
@@ -222,8 +222,43 @@ static void deletion_answer(struct web *w, struct http_req *q)
         if (!S_ISDIR(e->mode) && (days == 0 || trash_is_temporary(name, strlen(name))))
             unkept++;
     }
+    *ret_days_max = days_max;
+    return unkept;
+}
+
+bool web_trash_keeps(const struct web *w, const char *path)
+{
+    struct tree *t = calloc(1, sizeof(*t));
+    char place[WEB_PATH_BYTES];
+    uint64_t days_max;
+    bool keeps;
+    int r;
+
+    if (t == NULL)
+        return false;
+    t->fd = -1;
+    r = t->folder = web_open_folder(w);
+    snprintf(place, sizeof(place), "%s", path);
+    if (r >= 0)
+        r = tree_walk(t, place);
+    if (r == 0)
+        keeps = count_unkept_files(w, t, &days_max) == 0;
+    else
+        keeps = r == -ENOENT && t->count == 0;
+    tree_free(t);
+    return keeps;
+}
+
+static void deletion_answer(struct web *w, struct http_req *q)
+{
+    const struct tree *t = tree_of(w, q, false);
+    uint64_t days_max;
+    struct vs_json *j;
+
+    if (t == NULL)
+        return;
     j = usage_json(t);
-    vs_json_set_u64(j, "unkept_files", unkept);
+    vs_json_set_u64(j, "unkept_files", count_unkept_files(w, t, &days_max));
     vs_json_set_u64(j, "days", days_max);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);

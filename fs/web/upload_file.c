@@ -136,9 +136,9 @@ int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
 /* `fd` may be an O_PATH descriptor. */
 static bool has_hash(int fd)
 {
-    char path[32];
+    char path[WEB_FD_PATH_BYTES];
 
-    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    web_fd_path(fd, path);
     return getxattr(path, "user.vstack.sha256", NULL, 0) > 0;
 }
 

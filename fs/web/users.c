@@ -8,22 +8,21 @@
 #include "common/base/rand.h"
 #include "common/os/conf.h"
 #include "common/os/text_file.h"
-#include "fs/web/name_fold.h"
+#include "common/text/name_fold.h"
+#include "fs/confine/own_files.h"
+#include "fs/confine/unix_user.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #define FILE_NAME          "web-users"
 #define FILE_BYTES_MAX     (1u << 20)
 #define SIBLING_BYTES_MAX  (4u << 20)
 #define LINE_BYTES         512
-#define PASSWD_BYTES       16384
 #define WORDS              9
 #define PASSWORD_BYTES_MIN 8
 #define PASSWORD_BYTES_MAX 1024
@@ -231,8 +230,9 @@ int users_load(const char *path, struct users *ret, char why[VS_WHY_BYTES])
     int r;
 
     *ret = (struct users){ .count = 0 };
-    if (stat(path, &st) < 0)
-        return vs_explain(-errno, why, "%.300s: %s", path, strerror(errno));
+    r = text_file_stat(path, &st);
+    if (r < 0)
+        return vs_explain(r, why, "%.300s: %s", path, vs_err_text(r));
     if (!S_ISREG(st.st_mode) || (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why,
                           "%.200s may be read by others, so nobody can sign in; run: chmod 600 "
@@ -253,46 +253,14 @@ void users_close(struct users *u)
     *u = (struct users){ .count = 0 };
 }
 
-/* Open the folder of the file, which is made if it is missing, and lock it. The descriptor is the
- * lock. */
-static int folder_lock(const char *path)
-{
-    VS_AUTO_FREE char *dir = strdup(path);
-    char *slash = dir != NULL ? strrchr(dir, '/') : NULL;
-    int fd;
-
-    if (dir == NULL)
-        return -ENOMEM;
-    if (slash != NULL)
-        slash[slash == dir ? 1 : 0] = '\0';
-    if (slash != NULL && mkdir(dir, 0755) < 0 && errno != EEXIST)
-        return -errno;
-    fd = open(slash != NULL ? dir : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd >= 0 && flock(fd, LOCK_EX) == 0)
-        return fd;
-    if (fd >= 0)
-        close(fd);
-    return -errno;
-}
-
-static int save(const char *path, const char *text, const struct stat *before)
-{
-    int r = text != NULL ? text_file_save(path, text, 0600) : -ENOMEM;
-
-    /* The server of the page may run as another user, who owns the file. */
-    if (r == 0 && before->st_uid != geteuid() && chown(path, before->st_uid, before->st_gid) < 0)
-        r = -errno;
-    return r;
-}
-
 int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *change, void *arg)
 {
-    VS_AUTO_FD int folder = folder_lock(path);
-    struct stat before = { .st_uid = geteuid() };
+    VS_AUTO_FD int folder = own_files_lock(path);
+    struct stat before;
     struct users u = { .count = 0 };
     int r = folder;
 
-    if (r >= 0 && stat(path, &before) == 0)
+    if (r >= 0 && text_file_stat(path, &before) != -ENOENT)
         r = users_load(path, &u, why);
     else if (r >= 0)
         vs_rand_system(u.link_key, sizeof(u.link_key));
@@ -303,7 +271,7 @@ int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *chan
     if (r >= 0) {
         VS_AUTO_FREE char *text = print(&u);
 
-        r = save(path, text, &before);
+        r = text != NULL ? own_files_save(path, path, text) : -ENOMEM;
         if (r < 0)
             vs_explain(r, why, "%.300s cannot be written: %s", path, vs_err_text(r));
     }
@@ -333,13 +301,13 @@ int users_load_sibling(const char *path, const char *suffix, struct text_file_st
 
 int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *change, void *arg)
 {
-    VS_AUTO_FD int folder = folder_lock(path);
+    VS_AUTO_FD int folder = own_files_lock(path);
     VS_AUTO_FREE char *text = NULL;
     VS_AUTO_FREE char *changed = NULL;
     char name[USERS_PATH_BYTES + 16];
     struct text_file_stamp seen;
     struct stat owner;
-    int r = folder < 0 ? folder : stat(path, &owner) < 0 ? -errno : 0;
+    int r = folder < 0 ? folder : text_file_stat(path, &owner);
 
     if (r == 0)
         r = users_load_sibling(path, suffix, &seen, &text);
@@ -347,7 +315,7 @@ int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *chan
     if (changed == NULL)
         return r < 0 ? r : 0;
     snprintf(name, sizeof(name), "%s%s", path, suffix);
-    return strlen(changed) > SIBLING_BYTES_MAX ? -EFBIG : save(name, changed, &owner);
+    return strlen(changed) > SIBLING_BYTES_MAX ? -EFBIG : own_files_save(path, name, changed);
 }
 
 /* ---- users ---- */
@@ -427,14 +395,12 @@ int users_set_unix_user(struct users *u, const char *name, const char *unix_user
                         char why[VS_WHY_BYTES])
 {
     struct user *user = users_find(u, name);
-    struct passwd entry, *found = NULL;
-    char text[PASSWD_BYTES];
+    struct unix_user found;
 
     if (user == NULL)
         return no_user(name, why);
-    if (name_is_valid(unix_user))
-        (void)getpwnam_r(unix_user, &entry, text, sizeof(text), &found);
-    if (found == NULL && unix_user[0] != '\0')
+    if (unix_user[0] != '\0' &&
+        (!name_is_valid(unix_user) || unix_user_find(unix_user, 0, &found) < 0))
         return vs_explain(-EINVAL, why, "there is no Unix user '%.64s' on this machine", unix_user);
     snprintf(user->unix_user, sizeof(user->unix_user), "%s", unix_user);
     return 0;

@@ -5,7 +5,7 @@
  * Failure modes: in a directory of more than RELATED_NAMES_MAX names, the rest is ignored. */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "fs/web/name_order.h"
+#include "common/text/name_order.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/view.h"
 #include <ctype.h>

@@ -9,7 +9,7 @@
  * Threads: SUBTITLES_AT_ONCE of its own, so that it cannot hold up other requests. */
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
-#include "fs/web/charset.h"
+#include "common/text/charset.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/view.h"
 #include "ingest/cut/srt_times.h"

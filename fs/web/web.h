@@ -14,6 +14,7 @@
 #include "common/base/buf.h"
 #include "common/http/server.h"
 #include "common/os/exec.h"
+#include "fs/confine/sandbox.h"
 #include "fs/web/caller.h"
 #include "fs/web/catalog.h"
 #include "fs/web/handles.h"
@@ -67,6 +68,8 @@ bool web_get_flag(struct http_req *q, const char *name);
  * Returns a descriptor that the caller closes, or a negative errno; -ENOTCONN: the mount has ended.
  */
 int web_open(const struct web *w, const char *path, int flags);
+/* Open the folder by its path, which a confined server as root cannot; its helper does it. */
+int web_open_mount_point(const struct web *w);
 /* The two steps of web_open(), for requests that open many paths: open the folder, then paths below
  * that descriptor, which the caller closes. */
 int web_open_folder(const struct web *w);
@@ -96,6 +99,9 @@ const char *web_file_type(const char *path);
 /* Answer with a sentence for an error of a system call on `path`. */
 void web_reply_error(struct http_req *q, int err, const char *path);
 
+/* Return whether the trash would keep all files at and below `path`; false if that is unknown. */
+bool web_trash_keeps(const struct web *w, const char *path);
+
 /* ---- routes of the parts ---- */
 
 extern const struct http_route web_file_routes[], web_frame_routes[], web_list_routes[],
@@ -106,6 +112,8 @@ extern const struct http_route web_upload_routes[], web_view_routes[];
 extern const unsigned web_upload_routes_count, web_view_routes_count;
 extern const struct http_route web_manage_routes[], web_admin_routes[], web_tree_routes[];
 extern const unsigned web_manage_routes_count, web_admin_routes_count, web_tree_routes_count;
+extern const struct http_route web_action_routes[];
+extern const unsigned web_action_routes_count;
 
 /* Needs no sign-in. It matches every path, so it comes last in a table. */
 extern const struct http_route web_page_route;

@@ -160,6 +160,15 @@ int child_video_stream(const AVFormatContext *c)
     return -1;
 }
 
+/* libde265 always starts a thread, whose own arena would count against the limit of memory. */
+static int child_run_heif(bool is_large)
+{
+    mallopt(M_ARENA_MAX, 1);
+    if (child_heif_load() < 0 || !cutter_sandbox_enter_with_threads())
+        return 1;
+    return cutter_child_heif(is_large) < 0 ? 1 : 0;
+}
+
 static int child_run(const char *format)
 {
     int r;
@@ -167,6 +176,10 @@ static int child_run(const char *format)
     signal(SIGPIPE, SIG_DFL);
     mallopt(M_MMAP_THRESHOLD, CHILD_KEPT_BYTES);
     mallopt(M_TRIM_THRESHOLD, CHILD_KEPT_BYTES);
+    if (strcmp(format, CUTTER_HEIF_FORMAT) == 0)
+        return child_run_heif(false);
+    if (strcmp(format, CUTTER_HEIF_LARGE_FORMAT) == 0)
+        return child_run_heif(true);
     if (!cutter_sandbox_enter())
         return 1;
     if (strcmp(format, CUTTER_VIEW_FORMAT) == 0)

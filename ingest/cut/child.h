@@ -12,7 +12,13 @@ int cutter_child_live(const char *format);
 int cutter_child_probe(void);
 int cutter_child_view(void);
 int cutter_child_picture(void);
+int cutter_child_heif(bool is_large);
 int cutter_child_subtitles(void);
+
+/* Load libheif and its decoders, before the sandbox is entered. */
+int child_heif_load(void);
+/* Decode the primary image of a HEIF file, upright. */
+int child_heif_decode(AVIOContext *file, AVFrame *ret);
 
 /* The fields of struct cutter_view (ingest/cut/view.h) that the parent sends. */
 struct child_request {

@@ -5,12 +5,14 @@
  * dark. Failure: the child ends without a picture, for example because it has no decoder. */
 #include "common/base/err.h"
 #include "ingest/cut/child.h"
+#include "ingest/cut/view.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define PICTURE_WIDTH       480
 #define PICTURE_HEIGHT_MAX  854
+#define PICTURE_LARGE_SIDE  2560
 #define PICTURE_QUALITY     (6 * FF_QP2LAMBDA) /* 2 is the best, 31 the smallest */
 #define IMAGE_FORMATS       "jpeg_pipe,png_pipe,webp_pipe,gif"
 #define PICTURE_AVIO_BYTES  (128 << 10)
@@ -187,22 +189,24 @@ static AVFrame *convert_to_yuv(const AVFrame *from, const AVPixFmtDescriptor *d)
     return to;
 }
 
-/* Set the largest even size of the picture's shape that is within the limits. */
+/* Reduce the size of `to` to the largest even one of the picture's shape. */
 static void choose_size(const AVFrame *from, AVRational aspect, bool is_transposed, AVFrame *to)
 {
+    const int width_max = to->width, height_max = to->height;
     double shape = (double)from->width / from->height;
 
     if (aspect.num > 0 && aspect.den > 0)
         shape *= av_q2d(aspect);
     if (is_transposed)
         shape = 1 / shape;
-    to->width = (int)FFMAX(2, FFMIN(PICTURE_WIDTH, PICTURE_HEIGHT_MAX * shape) + 0.5) & ~1;
-    to->height = (int)FFMAX(2, FFMIN(PICTURE_HEIGHT_MAX, PICTURE_WIDTH / shape) + 0.5) & ~1;
+    to->width = (int)FFMAX(2, FFMIN(width_max, height_max * shape) + 0.5) & ~1;
+    to->height = (int)FFMAX(2, FFMIN(height_max, width_max / shape) + 0.5) & ~1;
 }
 
-static int make_small(const AVFrame *from, const AVStream *stream, AVFrame *to)
+/* `to` comes with the limits of its size. */
+static int make_small(const AVFrame *from, const int32_t *matrix, AVRational aspect, AVFrame *to)
 {
-    const struct orientation turn = orientation_of(display_matrix(from, stream));
+    const struct orientation turn = orientation_of(matrix);
     const AVPixFmtDescriptor *d = av.av_pix_fmt_desc_get(from->format);
     const uint64_t unreadable = AV_PIX_FMT_FLAG_HWACCEL | AV_PIX_FMT_FLAG_FLOAT;
     bool is_full;
@@ -215,7 +219,7 @@ static int make_small(const AVFrame *from, const AVStream *stream, AVFrame *to)
         return -ENOMEM;
     d = av.av_pix_fmt_desc_get(from->format);
     is_full = from->color_range == AVCOL_RANGE_JPEG || from->format == AV_PIX_FMT_YUVJ420P;
-    choose_size(from, stream->sample_aspect_ratio, turn.is_transposed, to);
+    choose_size(from, aspect, turn.is_transposed, to);
     to->format = AV_PIX_FMT_YUVJ420P;
     if (av.av_frame_get_buffer(to, 0) < 0)
         return -ENOMEM;
@@ -257,8 +261,8 @@ static int send_jpeg(AVFrame *picture)
         r = av.avcodec_send_frame(c, picture);
     if (r >= 0)
         r = av.avcodec_receive_packet(c, p);
-    if (r >= 0)
-        r = child_send(CUTTER_PIECE, p->data, (size_t)p->size);
+    for (size_t at = 0; r >= 0 && at < (size_t)p->size; at += CUTTER_PIECE_BYTES)
+        r = child_send(CUTTER_PIECE, p->data + at, FFMIN((size_t)p->size - at, CUTTER_PIECE_BYTES));
     return r < 0 ? r : child_send(CUTTER_PIECE, "", 0);
 }
 
@@ -293,7 +297,28 @@ int cutter_child_picture(void)
             in, -1, in->duration / 10 + (in->start_time != AV_NOPTS_VALUE ? in->start_time : 0),
             AVSEEK_FLAG_BACKWARD);
     r = decode_next(in, video, decoder, whole);
+    small->width = PICTURE_WIDTH;
+    small->height = PICTURE_HEIGHT_MAX;
     if (r >= 0)
-        r = make_small(whole, in->streams[video], small);
+        r = make_small(whole, display_matrix(whole, in->streams[video]),
+                       in->streams[video]->sample_aspect_ratio, small);
+    return r < 0 ? r : send_jpeg(small);
+}
+
+int cutter_child_heif(bool is_large)
+{
+    AVFormatContext *in = child_file_context(PICTURE_AVIO_BYTES);
+    AVFrame *whole = av.av_frame_alloc(), *small = av.av_frame_alloc();
+    struct child_request request;
+    int r;
+
+    if (in == NULL || whole == NULL || small == NULL || child_read_request(&request) < 0)
+        return -ENOMEM;
+    r = child_heif_decode(in->pb, whole);
+    if (r < 0)
+        return r;
+    small->width = is_large ? FFMIN(whole->width, PICTURE_LARGE_SIDE) : PICTURE_WIDTH;
+    small->height = is_large ? FFMIN(whole->height, PICTURE_LARGE_SIDE) : PICTURE_HEIGHT_MAX;
+    r = make_small(whole, NULL, (AVRational){ 1, 1 }, small);
     return r < 0 ? r : send_jpeg(small);
 }

@@ -65,6 +65,13 @@ static int host_receive(int fd, void *bytes, size_t len, int *fds, size_t fd_cou
 
 /* ---- functions that run in the mount ---- */
 
+static cutter_host_start_fn *delegate;
+
+void cutter_host_delegate(cutter_host_start_fn *start)
+{
+    delegate = start;
+}
+
 void cutter_host_init(struct cutter_host *h, const char *program)
 {
     *h = (struct cutter_host){ .patience_s = (int)(vs_timeout_ms(HOST_PATIENCE_S * 1000) / 1000) };
@@ -79,6 +86,11 @@ static void host_end(struct cutter_host *h, int sig)
     if (h->pid == 0)
         return;
     close(h->fd); /* The host ends when it notices the closed socket. */
+    if (h->pid < 0) {
+        close(h->lifeline);
+        h->pid = 0;
+        return;
+    }
     if (sig != 0)
         kill(h->pid, sig);
     while (waitpid(h->pid, &status, 0) < 0 && errno == EINTR)
@@ -102,6 +114,13 @@ static int host_start(struct cutter_host *h)
     struct timeval patience = { .tv_sec = h->patience_s };
     int pair[2], r;
 
+    if (delegate != NULL) {
+        h->lifeline = delegate(&h->fd);
+        if (h->lifeline < 0)
+            return h->lifeline;
+        h->pid = -1;
+        return 0;
+    }
     cutter_sandbox_report();
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
         return -errno;
@@ -195,6 +214,7 @@ int cutter_host_main(int (*run)(const char *format))
         while (waitpid(-1, NULL, WNOHANG) > 0)
             ;
         r = host_receive(HOST_FD, format, sizeof(format), fds, 2);
+        format[sizeof(format) - 1] = '\0';
         if (r == 0)
             r = host_serve(run, format, fds);
     } while (r == 0 || r == -EINTR);

@@ -18,12 +18,17 @@ struct cutter_host {
     int patience_s; /* timeout of a request; it may be changed before the first one */
     char program[256];
     pthread_mutex_t lock;
-    pid_t pid; /* 0 when the host was not started */
-    int fd;    /* socket to the host */
+    pid_t pid;    /* 0 when the host was not started; -1 if another process has started it */
+    int lifeline; /* then its closing stops the host */
+    int fd;       /* socket to the host */
 };
 
 /* `program` is executed with --cutter; it is /proc/self/exe. */
 void cutter_host_init(struct cutter_host *h, const char *program);
+/* For a process that cannot run programs: `start` has another one do it, and returns the lifeline.
+ * Call this before any thread starts. */
+typedef int cutter_host_start_fn(int *ret_socket);
+void cutter_host_delegate(cutter_host_start_fn *start);
 /* Stop the host and wait until it has ended. */
 void cutter_host_stop(struct cutter_host *h);
 

@@ -35,6 +35,8 @@
     F(format, avformat_index_get_entry)                                                            \
     F(format, avformat_index_get_entries_count)                                                    \
     F(format, avio_alloc_context)                                                                  \
+    F(format, avio_read)                                                                           \
+    F(format, avio_size)                                                                           \
     F(format, av_find_input_format)                                                                \
     F(format, av_read_frame)                                                                       \
     F(format, av_write_frame)                                                                      \

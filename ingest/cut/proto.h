@@ -33,9 +33,11 @@
 #define CUTTER_FD_OUT 4
 
 /* This is sent to the host in place of a format's name (ingest/cut/host.h). */
-#define CUTTER_VIEW_FORMAT      "-view"
-#define CUTTER_PICTURE_FORMAT   "-picture"
-#define CUTTER_SUBTITLES_FORMAT "-subtitles"
+#define CUTTER_VIEW_FORMAT       "-view"
+#define CUTTER_PICTURE_FORMAT    "-picture"
+#define CUTTER_HEIF_FORMAT       "-heif"
+#define CUTTER_HEIF_LARGE_FORMAT "-heif-large"
+#define CUTTER_SUBTITLES_FORMAT  "-subtitles"
 
 #define CUTTER_HEADER_BYTES         5
 #define CUTTER_REQUEST_BYTES        16    /* what follows the file size */

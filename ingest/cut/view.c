@@ -103,6 +103,17 @@ static int viewer_step(struct viewer *w)
     }
 }
 
+static const char *child_format(const struct cutter_view *v)
+{
+    static const char *const pictures[] = { [CUTTER_THUMBNAIL] = CUTTER_PICTURE_FORMAT,
+                                            [CUTTER_HEIF_THUMBNAIL] = CUTTER_HEIF_FORMAT,
+                                            [CUTTER_HEIF_LARGE] = CUTTER_HEIF_LARGE_FORMAT };
+
+    if (v->cue != NULL)
+        return CUTTER_SUBTITLES_FORMAT;
+    return v->film != NULL ? CUTTER_VIEW_FORMAT : pictures[v->picture];
+}
+
 int cutter_view_prepare(struct cutter *c)
 {
     return cutter_host_prepare(&c->host);
@@ -124,11 +135,7 @@ int cutter_view(struct cutter *c, const struct cutter_view *v)
     if (r == 0) {
         w->v = v;
         w->is_described = v->film == NULL;
-        r = cutter_child_spawn(c,
-                               v->cue != NULL    ? CUTTER_SUBTITLES_FORMAT
-                               : v->film != NULL ? CUTTER_VIEW_FORMAT
-                                                 : CUTTER_PICTURE_FORMAT,
-                               &w->child);
+        r = cutter_child_spawn(c, child_format(v), &w->child);
     }
     if (r == 0)
         r = cutter_child_send(&w->child, request.data, request.len, viewer_deadline_ns());

@@ -30,7 +30,14 @@ enum cutter_audio_mode {
     CUTTER_AUDIO_CONVERT, /* to stereo AAC, with silence in the gaps */
 };
 
+enum cutter_picture {
+    CUTTER_THUMBNAIL, /* of a video, or of an image that libavformat reads */
+    CUTTER_HEIF_THUMBNAIL,
+    CUTTER_HEIF_LARGE, /* for a whole screen */
+};
+
 struct cutter_view {
+    enum cutter_picture picture; /* without `film` and `cue` */
     uint64_t file_bytes;
     uint32_t from_ms; /* begin at the keyframe at or before this time */
     /* number of the audio stream, CUTTER_BEST_STREAM or CUTTER_NO_STREAM */
@@ -43,7 +50,7 @@ struct cutter_view {
     void *arg;
     cutter_read_fn *read;
     /* The film is known, which is once and first. Takes ownership of what `film` has. NULL: send no
-     * stream, but one picture of the film, as a JPEG in one piece. */
+     * stream, but one picture of the film, as a JPEG. */
     int (*film)(void *arg, const struct cutter_film *film);
     /* Take the next bytes of the stream. */
     int (*piece)(void *arg, const void *bytes, size_t len);

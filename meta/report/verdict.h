@@ -46,10 +46,13 @@ struct verdict_facts {
     const char *mountpoint;   /* NULL if the observer is not a mount */
     const char *data_dir;     /* of the mount */
     const char *cluster_file; /* path of cluster.json */
-    bool has_other_mounts;    /* on this machine, so that commands need --mount */
-    bool has_managed_disks;   /* `vstackfs setup` has formatted and mounted them */
-    bool is_cluster;          /* the nodes are processes */
-    bool is_local_cluster;    /* `vstackfs up` manages them, in the directory of cluster_file */
+    const char *key_file;     /* with which the mount has opened an encrypted library */
+    const struct vs_json
+        *machines;          /* of a cluster from `vstackfs setup`: see cluster_file_machines() */
+    bool has_other_mounts;  /* on this machine, so that commands need --mount */
+    bool has_managed_disks; /* `vstackfs setup` has formatted and mounted them */
+    bool is_cluster;        /* the nodes are processes */
+    bool is_local_cluster;  /* `vstackfs up` manages them, in the directory of cluster_file */
 
     /* ---- the mount ---- */
     bool is_mount_silent;  /* it did not respond to a command; nothing else is known then */

@@ -67,6 +67,8 @@ void verdict_add_recover_command(const struct verdict_facts *f, struct problem_l
     } else {
         problem_add_command(p, "vstackfs recover");
     }
+    if (f->key_file != NULL)
+        problem_add_command(p, " --key-file %s", f->key_file);
 }
 
 /* Write where the disk of a node is mounted; "" for a bucket, or if this observer does not know. */

@@ -83,6 +83,7 @@ void verdict_rule_lost(const struct verdict_facts *f, struct problem_list *p)
         problem_add_consequence(p, "Too many of the disks that hold them are missing");
     if (is_counted && f->chunks_gone > 0)
         add_gone_data(f, p, is_all_gone);
+    verdict_describe_mirror(f, p);
     add_listing_remedy(f, p);
 }
 

@@ -37,6 +37,7 @@ static void report_down_nodes(const struct verdict_facts *f, struct problem_list
     verdict_remedy_return_nodes(f, p, down);
     if (!down->are_all_buckets && down->count == 1 && !verdict_node_is_hidden(down->node))
         verdict_remedy_replace_disk(f, p, "If it has failed,", down->node);
+    verdict_remedy_replace_machines(f, p);
     if (is_rebuilt) {
         problem_add_remedy(p, "To do without %s, run:", down->first);
         verdict_add_node_command(f, p, "remove", down->first);

@@ -110,6 +110,8 @@ const struct tolerance *verdict_chunk_tolerance(const struct verdict_facts *f);
 bool verdict_awaits_machine_count(const struct verdict_facts *f);
 /* Say whether there are two machines, and neither may fail. */
 bool verdict_has_two_machines(const struct verdict_facts *f);
+/* Add a remedy for each machine of which nothing responds. */
+void verdict_remedy_replace_machines(const struct verdict_facts *f, struct problem_list *p);
 
 /* ---- meta/report/verdict_maintenance.c ---- */
 
@@ -121,6 +123,8 @@ bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_li
 
 verdict_rule_fn verdict_rule_trash_hold, verdict_rule_clock_behind, verdict_rule_mirrors,
     verdict_rule_alert_settings;
+/* Add to the last problem which mirror has the newest copies. */
+void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p);
 
 /* ---- meta/report/verdict_remark.c ---- */
 

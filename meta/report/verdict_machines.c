@@ -2,6 +2,7 @@
  * the chunks that of the disks of one machine. */
 #include "meta/report/verdict_impl.h"
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define MACHINES_SAFE 3 /* With so many machines, the loss of one must be survived. */
@@ -148,15 +149,55 @@ void verdict_rule_machines(const struct verdict_facts *f, struct problem_list *p
         report_metadata_on_one_machine(f, p);
 }
 
-static bool is_draining(const struct verdict_facts *f, const char *id)
+static bool is_node_in_state(const struct verdict_facts *f, const char *id, const char *state)
 {
-    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n)) {
-        const char *name = vs_json_get_text(n, "id"), *state = vs_json_get_text(n, "state");
-
-        if (name != NULL && strcmp(name, id) == 0)
-            return state != NULL && strcmp(state, "draining") == 0;
-    }
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n))
+        if (strcmp(text_of(n, "id"), id) == 0)
+            return strcmp(text_of(n, "state"), state) == 0;
     return false;
+}
+
+static bool has_reachable_replica(const struct verdict_facts *f, const struct vs_json *machine)
+{
+    uint64_t number = 0;
+
+    (void)vs_json_get_u64(machine, "replica", &number);
+    for (const struct meta_replica_status *m = f->replicas; m < f->replicas + f->replica_count; m++)
+        if (m->reachable && strtoull(m->id, NULL, 10) == number)
+            return true;
+    return false;
+}
+
+static bool are_all_disks_down(const struct verdict_facts *f, const char *machine)
+{
+    const struct vs_json *disks = vs_json_get(f->machines, "disks");
+    bool has_disk = false;
+
+    for (const struct vs_json *d = vs_json_first(disks); d != NULL; d = vs_json_next(d)) {
+        if (strcmp(text_of(d, "machine"), machine) != 0)
+            continue;
+        if (!is_node_in_state(f, text_of(d, "id"), "down"))
+            return false;
+        has_disk = true;
+    }
+    return has_disk;
+}
+
+void verdict_remedy_replace_machines(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct vs_json *machines = vs_json_get(f->machines, "machines");
+
+    for (const struct vs_json *m = vs_json_first(machines); m != NULL; m = vs_json_next(m)) {
+        const char *name = text_of(m, "name");
+
+        if (!are_all_disks_down(f, name) || has_reachable_replica(f, m))
+            continue;
+        problem_add_remedy(p,
+                           "If the whole machine %s has failed, join a new one to the cluster. "
+                           "With its name in place of NEW, run:",
+                           name);
+        problem_add_command(p, "vstackfs machine replace %s NEW", name);
+    }
 }
 
 /* With fewer disks, sharing is the owner's choice, as in a trial. In a cluster of several machines
@@ -181,7 +222,7 @@ void verdict_rule_shared_disk(const struct verdict_facts *f, struct problem_list
     }
     problem_add_node(p, t->sharing[0]);
     problem_add_node(p, t->sharing[1]);
-    if (is_draining(f, t->sharing[1])) {
+    if (is_node_in_state(f, t->sharing[1], "draining")) {
         problem_add_consequence(p, "Node %s is being drained", t->sharing[1]);
         verdict_remedy_add_disk(f, p, "If that does not finish,");
         return;

@@ -59,6 +59,30 @@ static void report_overdue(const struct verdict_facts *f, struct problem_list *p
     add_operands(f, p, mirror);
 }
 
+void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct vs_json *newest = NULL;
+    uint64_t newest_s = 0, completed_s, age_s;
+    char span[TIME_SPAN_BYTES];
+    const char *folder;
+
+    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
+        if (vs_json_get_u64(m, "completed_s", &completed_s) < 0 || completed_s <= newest_s)
+            continue;
+        newest = m;
+        newest_s = completed_s;
+    }
+    if (newest == NULL)
+        return;
+    folder = text_of(newest, "source");
+    age_s = (uint64_t)f->now_s > newest_s ? (uint64_t)f->now_s - newest_s : 0;
+    problem_add_consequence(p, "The mirror in %s has %s%s as of %s ago, as ordinary files%s",
+                            text_of(newest, "destination"),
+                            folder[0] != '\0' ? "the folder " : "the library", folder,
+                            time_span_text(age_s, span),
+                            is_damaged(newest) ? ", but some of its copies are damaged" : "");
+}
+
 void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
 {
     for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {

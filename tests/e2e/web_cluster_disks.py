@@ -108,7 +108,7 @@ def other_machine(b):
         far.kill()
         far.wait()
     press_for_disk(b, "replace", "far")
-    shows(b, "#notice", "Mount an empty disk on 127.0.0.2, and choose “Replace” on that machine's page.")
+    shows(b, "#notice", "Connect a new disk to 127.0.0.2, and choose “Replace” on that machine's page.")
 
 
 with Browser(1280, 900) as browser:

@@ -54,7 +54,7 @@ def select(b, *names):
 
 
 def sign_out(b):
-    press(b, "#go-account")
+    press(b, "#go-settings")
     press(b, "#sign-out")
 
 
@@ -73,10 +73,24 @@ def form_closes(b):
     b.wait("return !document.querySelector('dialog.form')")
 
 
+def give_password(b):
+    b.wait("return document.activeElement.id === 'confirm-password'")
+    b.keys("correct horse" + ENTER)
+    b.wait("return !document.querySelector('#confirm-password')")
+
+
+def form_succeeds(b):
+    """Whether the page asks for the password depends on when it last did."""
+    if b.wait("return document.querySelector('#confirm-password') ? 'asks' : !document.querySelector('dialog.form')"
+              ) == "asks":
+        give_password(b)
+    form_closes(b)
+
+
 def confirm(b):
     tab_to(b, "dialog.form [type=submit]")
     b.keys(ENTER)
-    form_closes(b)
+    form_succeeds(b)
 
 
 def choose_disk(b, title, name):

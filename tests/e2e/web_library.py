@@ -14,7 +14,7 @@ from browser import Browser
 from timing import HANG_S
 from web_check import check, check_readable
 from web_forms import (BACKSPACE, DELETE, ENTER, ESCAPE, F2, RIGHT, TAB, confirm, form_closes, form_opens,
-                       open_menu_of, press, screen, select, shows, sign_out, tab_to)
+                       form_succeeds, open_menu_of, press, screen, select, shows, sign_out, tab_to)
 
 PRIVATE, OPEN = sys.argv[1:]
 MNT, WORK = os.environ["MNT"], os.environ["WORK"]
@@ -338,29 +338,33 @@ def trash_administration(b):
 
 
 def accounts(b):
-    link = b.run("return fetch('/api/link?path=Notes/a.txt', {method: 'POST'}).then((r) => r.json())")["link"]
+    token = b.run("return fetch('/sign-in', {method: 'POST', body: JSON.stringify(arguments[0])})"
+                  ".then((r) => r.json())", {"name": "anna", "password": "correct horse", "confirm": True})
+    link = b.run("return fetch('/api/link?path=Notes/a.txt', {method: 'POST', headers: arguments[0]})"
+                 ".then((r) => r.json())", {"X-Confirmation": token["confirmation"]})["link"]
 
     def status(url):
         return b.run("return fetch(arguments[0], {credentials: 'omit'}).then((r) => r.status)", url)
 
     url = f"/file?path=Notes/a.txt&{link[2:]}"
     check("a link", url, status(url) == 200)
-    press(b, "#go-account")
-    shows(b, "#account", "by anna")
+    press(b, "#go-settings")
+    shows(b, "#settings", "Created by anna")
     check_readable(b, "account-390")
     press(b, '[aria-label="Revoke Notes/a.txt"]')
     form_opens(b, "Revoke")
     confirm(b)
-    shows(b, "#account", "There are none")
+    shows(b, "#settings", "There are none")
     check("a revoked link", url, status(url) == status(url[:-64] + url[-64:].upper()) == 401)
     press(b, "#add-user")
     form_opens(b, "Add a user")
     b.keys("carl" + TAB + "battery staple" + TAB + TAB + "nobody" + ENTER)
-    shows(b, "#account", "as the Unix user nobody")
+    form_succeeds(b)
+    shows(b, "#settings", "As the Unix user nobody")
     press(b, '[aria-label="Remove bob"]')
     form_opens(b, "Remove bob?")
     confirm(b)
-    b.wait("return !document.querySelector('#account').textContent.includes('bob')")
+    b.wait("return !document.querySelector('#settings').textContent.includes('bob')")
     press(b, "#change-password")
     form_opens(b, "Change your password")
     b.keys("correct horse" + TAB + "another horse" + TAB + "another horse" + ENTER)

@@ -10,7 +10,7 @@ import sys
 
 from browser import Browser
 from web_check import check, check_readable
-from web_forms import form_closes, press, sign_out
+from web_forms import form_closes, give_password, press, sign_out
 
 URL, ODD, PRIVATE = sys.argv[1].rstrip("/"), *sys.argv[2:]
 TAB, ENTER, ESCAPE = "\ue004", "\ue007", "\ue00c"
@@ -108,9 +108,9 @@ def people(b):
     b.wait("return document.querySelector('#trouble').textContent.includes('Wrong user name or password')")
     b.keys("battery staple" + ENTER)
     tiles(b, 1)  # the folder that was asked for
-    shown = b.run("return ['go-library', 'go-storage', 'upload', 'go-account']"
+    shown = b.run("return ['go-library', 'go-storage', 'upload', 'go-settings']"
                   ".filter((id) => document.getElementById(id).offsetHeight > 0)")
-    check("what bob sees", shown, shown == ["go-library", "go-account"])
+    check("what bob sees", shown, shown == ["go-library", "go-settings"])
     sign_out(b)
     sign_in(b, "anna", "correct horse")
     tiles(b, 7)
@@ -120,6 +120,7 @@ def people(b):
     b.click(".tile")
     b.run("document.querySelector('#share').click()")  # It moves while the player's controls arrive.
     press(b, "dialog.form [type=submit]")
+    give_password(b)
     link = b.wait("return document.querySelector('#shared')?.value")
     b.keys(ESCAPE)
     form_closes(b)

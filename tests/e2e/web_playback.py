@@ -12,6 +12,7 @@ import urllib.request
 from browser import Browser
 from timing import HANG_S
 from web_check import check, check_readable
+from web_forms import give_password
 
 URL, WORK = sys.argv[1:]
 TAB, ENTER, ESCAPE, DOWN = "\ue004", "\ue007", "\ue00c", "\ue015"
@@ -256,6 +257,7 @@ def names(b):
     reaches(b, 0)
     press(b, "#share")
     b.wait("const form = document.querySelector('dialog.form form'); form?.requestSubmit(); return form")
+    give_password(b)
     link = b.wait("return document.querySelector('#shared')?.value")
     b.cdp("Network.clearBrowserCookies")
     b.open(link)

@@ -10,7 +10,7 @@ import sys
 
 from browser import Browser
 from web_check import check, check_readable
-from web_forms import ENTER, ESCAPE, RIGHT, TAB, form_closes, form_opens, press, screen, shows
+from web_forms import ENTER, ESCAPE, RIGHT, TAB, form_closes, form_opens, give_password, press, screen, shows
 
 URL = sys.argv[1]
 MNT, CASE_DIR, VSTACKFS = (os.environ[name] for name in ("MNT", "CASE_DIR", "VSTACKFS"))
@@ -74,6 +74,7 @@ def posters(b):
     form_opens(b, "Share")
     b.click('dialog.form [value="1h"]')
     press(b, "dialog.form [type=submit]")
+    give_password(b)
     form_opens(b, "Your link")
     b.click("dialog.form [data-copies]")
     shows(b, "dialog.form", "Copied")
@@ -123,8 +124,8 @@ def trash(b):
 
 def account(b):
     go(b, "#account")
-    shows(b, "#account", "Amber Coast")
-    look(b, "account")
+    shows(b, "#settings", "Amber Coast")
+    look(b, "settings")
 
 
 def lose_disks(*numbers):

@@ -2,7 +2,7 @@
  * The result is always UTF-8 within the limit, and valid UTF-8 stays as it is. */
 #include "common/base/assert.h"
 #include "common/base/utf8.h"
-#include "fs/web/charset.h"
+#include "common/text/charset.h"
 
 #include <errno.h>
 #include <stdbool.h>

@@ -29,7 +29,7 @@ LIBRARIES = {
     "libavcodec/": "libav", "libavutil/": "libav", "libswresample/": "libav",
     "seccomp": "seccomp", "linux/landlock": "seccomp",
     "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash", "utf8proc": "utf8proc",
-    "uchardet/": "uchardet",
+    "uchardet/": "uchardet", "libheif/": "libheif",
 }
 # What a pure file may include from the system: no sockets, files, threads, clock.
 PURE_SYSTEM = {

@@ -16,9 +16,7 @@ dialog() {
 # is_documented COMMAND: the quick start shows the last dialog, apart from the receiver of alerts and the certificate.
 is_documented() {
     local same='s/ *$//; s/([0-9A-F]{2}:){15}[0-9A-F]{2}/FINGERPRINT/; s|http://127.0.0.1:[0-9]{5}|https://ntfy.example.org|'
-    cp /run/dialog "/case/transcript-${1%% *}"
-    diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog) ||
-        [ -e /case/draft ]
+    diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog)
 }
 
 state_is() {
@@ -36,6 +34,11 @@ share() {
 share_has_video() {
     share 'get wedding.mkv /run/wedding.mkv'
     cmp wedding.mkv /run/wedding.mkv
+}
+
+# page ROUTE [OPTION...]
+page() {
+    curl -sS --cacert /etc/vstack/page/fullchain.pem -b /run/cookie -c /run/cookie "https://nas:8080$1" "${@:2}"
 }
 
 device_of() {
@@ -104,8 +107,14 @@ boot_3() {
     say "a boot with a dead disk"
     await prints 'serial EXAMPLE-A3' vstackfs status
     prints '^ +vstackfs node replace n3$' vstackfs status
-    vstackfs status >/case/transcript-status || :
     share_has_video
+
+    say "the confined page plays the video, and knows the disks"
+    page /sign-in -d "{\"name\": \"anna\", \"password\": \"$PASSWORD\"}"
+    page /file?path=wedding.mkv | cmp - wedding.mkv
+    prints '"EXAMPLE-A7"[^}]*"blank":true' page /api/devices
+    prints '"serial":"EXAMPLE-B1"' page /api/settings
+    refute journalctl -b -u vstackfs --grep 'no Landlock'
 
     say "a disk with an unreadable sector is refused"
     refute dialog 'see=Number' 'key=2\n' 'see=Format EXAMPLE-E1' 'key=y\n' -- node replace n3
@@ -137,7 +146,9 @@ boot_5() {
     dialog 'see=[y/N]' 'key=y\n' -- recover
     dialog 'see=nightly mirror' 'key=\n' see=alerts 'key=none\n' see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" \
         'see=Set this up?' 'key=y\n' -- setup
+    grep 'vstackfs gc' /run/dialog
     share_has_video
+    vstackfs gc --yes
     share 'put wedding.mkv second.mkv'
     systemctl start vstack-mirror@main
     cmp wedding.mkv /mnt/mirror/second.mkv

@@ -16,7 +16,7 @@ packages() {
 build gcc libc6-dev make pkg-config
 build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev libisal-dev
 build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev libuchardet-dev uthash-dev
-build libavformat-dev libavcodec-dev libavutil-dev
+build libavformat-dev libavcodec-dev libavutil-dev libheif-dev
 demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs fdisk xfsprogs btrfs-progs
 test  ffmpeg mpv vlc-bin vlc-plugin-base
@@ -24,7 +24,7 @@ test  acl attr jq gojq xxhash openssl rsync wget strace python3 python3-cryptogr
 lint  shellcheck clang-format clang-tidy flake8 mypy python3 python3-cryptography git npm spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
-ci    dosfstools exfatprogs exfat-fuse snapraid cryptsetup-bin
+ci    dosfstools exfatprogs exfat-fuse snapraid cryptsetup-bin libheif-examples
 release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw restic borgbackup
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
 coverage clang-14 libclang-rt-14-dev llvm-14

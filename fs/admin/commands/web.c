@@ -35,6 +35,7 @@ int cli_web(struct cli_args *a)
     char users[USERS_PATH_BYTES];
     struct web_config config = { .mountpoint = whole };
     uint16_t port;
+    int listen_fd;
 
     if (a->cluster != NULL && a->mount != NULL)
         return cli_fail("a mount and --cluster are mutually exclusive");
@@ -52,12 +53,14 @@ int cli_web(struct cli_args *a)
     config.hosts = a->web_hosts;
     config.tls = a->web_tls;
     signal(SIGPIPE, SIG_IGN);
-    if (web_server_start(&config, &port, why) < 0)
+    listen_fd = web_listen(&config, &port, why);
+    if (listen_fd < 0)
         return cli_fail("%s", why);
     if (why[0] != '\0')
         fprintf(stderr, "%s\n", why);
     vs_service_ready("vstackfs web", a->listen, port, whole);
-    web_wait_for_end(whole, -1);
+    if (web_serve(whole, listen_fd, -1, why) < 0)
+        return cli_fail("%s", why);
     return 0;
 }
 

@@ -113,8 +113,9 @@ int work_wait_scrub(const struct cli_args *a, const struct vs_json *before,
     int r = work_wait(a, &w);
 
     if (w.damaged > 0)
-        cli_fail("damaged fragments found: %llu; `vstackfs status` shows their repair",
-                 (unsigned long long)w.damaged);
+        cli_fail("damaged fragments found: %llu, on %s; they are rebuilt from the other disks, and "
+                 "the line \"scrub\" of `vstackfs status` says when that is done",
+                 (unsigned long long)w.damaged, w.damaged_nodes);
     if (w.skipped > 0)
         cli_fail("disks not scrubbed: %llu; `vstackfs status` shows their state",
                  (unsigned long long)w.skipped);

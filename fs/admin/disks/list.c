@@ -149,7 +149,8 @@ static void read_disk(struct host_disk *d, const struct vs_json *device)
         d->fs_device[0] = d->fs_uuid[0] = d->mount_point[0] = '\0';
         d->is_mounted = false;
     }
-    if (summary.is_system)
+    d->is_system = summary.is_system;
+    if (d->is_system)
         host_disk_describe(d, DISK_REFUSED, "in use: the system disk");
     else if (is_read_only)
         host_disk_describe(d, DISK_REFUSED, "read-only");

@@ -36,6 +36,7 @@ struct host_disk {
     char model[DISK_LABEL_BYTES], serial[DISK_LABEL_BYTES], port[DISK_LABEL_BYTES];
     char name[DISK_PATH_BYTES]; /* for people: its serial number if that is unique, or its path */
     enum disk_content content;
+    bool is_system;
     char note[DISK_NOTE_BYTES]; /* the content for people, or the reason for the refusal */
 
     /* Its only file system that can hold a node. */

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #define OWN_NAME     "vstackfs"
+#define OWN_PROGRAM  "/proc/self/exe"
 #define OWN_PREFIX   OWN_NAME ": "
 #define SYSTEM_PATH  "/usr/sbin:/sbin:/usr/bin:/bin" /* After `su`, PATH lacks the first two. */
 #define STREAM_COUNT 3
@@ -29,8 +30,11 @@ static bool find_in(const char *directories, const char *name, char ret[PATH_MAX
 
 static bool find_program(const char *name, char ret[PATH_MAX])
 {
-    if (strcmp(name, OWN_NAME) == 0)
-        return realpath("/proc/self/exe", ret) != NULL;
+    if (strcmp(name, OWN_NAME) == 0) {
+        if (realpath(OWN_PROGRAM, ret) == NULL) /* An upgrade has replaced the file. */
+            snprintf(ret, PATH_MAX, OWN_PROGRAM);
+        return true;
+    }
     if (strchr(name, '/') != NULL)
         return realpath(name, ret) != NULL;
     return find_in(getenv("PATH"), name, ret) || find_in(SYSTEM_PATH, name, ret);
@@ -46,6 +50,8 @@ bool program_exists(const char *name)
 static int spawn_and_wait(const char *const argv[], const int streams[STREAM_COUNT])
 {
     posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attributes;
+    sigset_t none;
     char path[PATH_MAX];
     int status = 0, r;
     pid_t pid = 0;
@@ -57,8 +63,13 @@ static int spawn_and_wait(const char *const argv[], const int streams[STREAM_COU
         return -r;
     for (int fd = 0; r == 0 && fd < STREAM_COUNT; fd++)
         r = posix_spawn_file_actions_adddup2(&actions, streams[fd], fd);
+    sigemptyset(&none); /* Threads block all signals. */
+    posix_spawnattr_init(&attributes);
+    posix_spawnattr_setsigmask(&attributes, &none);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
     if (r == 0)
-        r = posix_spawn(&pid, path, &actions, NULL, (char *const *)argv, environ);
+        r = posix_spawn(&pid, path, &actions, &attributes, (char *const *)argv, environ);
+    posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
     if (r != 0)
         return -r;
@@ -93,12 +104,12 @@ static int explain_exit(const char *name, int error_fd, char *why)
     if (read_stream(error_fd, &errors) < 0 || errors[0] == '\0')
         return vs_explain(-ECHILD, why, "%s failed", name);
     if (strncmp(errors, OWN_PREFIX, strlen(OWN_PREFIX)) == 0)
-        return vs_explain(-ECHILD, why, "%.1200s", errors + strlen(OWN_PREFIX));
+        return vs_explain(-ECHILD, why, "%s", errors + strlen(OWN_PREFIX));
     return vs_explain(-ECHILD, why, "%s failed: %.1200s", name, errors);
 }
 
-int program_run(const char *const argv[], const char *input, char **ret_output,
-                char why[VS_WHY_BYTES])
+/* *output is also set after -ECHILD. */
+static int run_and_collect(const char *const argv[], const char *input, char **output, char *why)
 {
     VS_AUTO_FD int input_fd = memfd_create("stdin", MFD_CLOEXEC);
     VS_AUTO_FD int output_fd = memfd_create("stdout", MFD_CLOEXEC);
@@ -113,24 +124,36 @@ int program_run(const char *const argv[], const char *input, char **ret_output,
         r = -EIO;
     if (r == 0)
         r = spawn_and_wait(argv, (const int[]){ input_fd, output_fd, error_fd });
-    if (r == -ECHILD)
+    if (r == -ECHILD) {
+        (void)read_stream(output_fd, output); /* The first error matters. */
         return explain_exit(argv[0], error_fd, why);
-    if (r == 0 && ret_output != NULL)
-        r = read_stream(output_fd, ret_output);
+    }
+    if (r == 0)
+        r = read_stream(output_fd, output);
     if (r < 0)
         return vs_explain(r, why, "cannot run %s: %s", argv[0], vs_err_text(r));
     return 0;
 }
 
+int program_run(const char *const argv[], const char *input, char **ret_output,
+                char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *output = NULL;
+    const int r = run_and_collect(argv, input, &output, why);
+
+    if (r == 0 && ret_output != NULL)
+        *ret_output = vs_take(&output);
+    return r;
+}
+
 int program_run_json(const char *const argv[], struct vs_json **ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *output = NULL;
-    int r = program_run(argv, NULL, &output, why);
+    const int r = run_and_collect(argv, NULL, &output, why);
 
-    if (output == NULL)
-        return r;
-    r = vs_json_parse_report(output, strlen(output), ret);
+    if (output != NULL && vs_json_parse_report(output, strlen(output), ret) == 0)
+        return 0;
     if (r < 0)
-        return vs_explain(r, why, "cannot parse the output of %s", argv[0]);
-    return 0;
+        return r;
+    return vs_explain(-VS_ECORRUPT, why, "cannot parse the output of %s", argv[0]);
 }

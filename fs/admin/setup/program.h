@@ -9,7 +9,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 
-#define PROGRAM_OUTPUT_BYTES_MAX (16u << 20)
+#define PROGRAM_OUTPUT_BYTES_MAX (64u << 20)
 #define PROGRAM_ARGV(...)        ((const char *const[]){ __VA_ARGS__, NULL })
 
 /* argv[0] is a path, or a name in PATH or in the system's sbin directories. "vstackfs" is this
@@ -20,7 +20,7 @@
  * why         on failure, the command and its standard error */
 int program_run(const char *const argv[], const char *input, char **ret_output,
                 char why[VS_WHY_BYTES]);
-/* The same for a program that prints JSON. */
+/* The same for a program that prints JSON. If it does, its exit status does not matter. */
 int program_run_json(const char *const argv[], struct vs_json **ret, char why[VS_WHY_BYTES]);
 
 bool program_exists(const char *name);

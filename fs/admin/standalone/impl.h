@@ -10,6 +10,8 @@
 
 #define STANDALONE_GROUP      "media"
 #define STANDALONE_WORD_BYTES 72
+#define MIRROR_SERVICE        "vstack-mirror@main"
+#define PAGE_ANY_ADDRESS      "0.0.0.0"
 #define ANSWER_NONE           "none"
 #define ANSWER_UNCHANGED      "unchanged"
 
@@ -127,6 +129,9 @@ int page_choose_port(struct standalone *s);
 bool page_needs_password(const struct standalone *s);
 /* False: setup has not made a page. */
 bool page_find_url(const struct standalone *s, char ret[DISK_PATH_BYTES]);
+void page_print_fingerprint(const struct standalone *s);
+bool mirror_is_edited(const struct standalone *s);
+bool alerts_file_has(const char *text);
 const char *alerts_url_file(char ret[MACHINE_PATH_BYTES]);
 /* Return whether the user has set up or removed the alerts in mount.conf. */
 bool alerts_are_customized(const struct standalone *s);

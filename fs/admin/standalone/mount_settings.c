@@ -79,8 +79,10 @@ static void compose(const struct standalone *s, struct settings *ret)
         append_option(ret, "alert-url-file", alerts_url_file(value));
     if (s->page_port == 0 || !mount_option_is_due(s, "web"))
         return;
-    snprintf(value, sizeof(value), "127.0.0.1:%u", s->page_port);
+    snprintf(value, sizeof(value), PAGE_ANY_ADDRESS ":%u", s->page_port);
     append_option(ret, "web", value);
+    if (mount_option_is_due(s, "web-tls"))
+        append_option(ret, "web-tls", machine_config_path(value, "page"));
     if (mount_option_is_due(s, "web-users"))
         append_option(ret, "web-users", machine_config_path(value, "web-users"));
 }

@@ -71,13 +71,14 @@ static void print_next_steps(const struct standalone *s, const struct vs_json *s
     else
         printf("  %u. Copy videos to %s/inbox, or run:\n", ++number, s->mountpoint);
     printf("       %svstackfs import DIRECTORY %s\n", standalone_sudo(), s->mountpoint);
-    if (page_find_url(s, url))
-        printf("  %u. Open %s on this machine, and sign in as %s.\n", ++number, url,
-               s->answers.user);
+    if (page_find_url(s, url)) {
+        printf("  %u. Open %s and sign in as %s.\n", ++number, url, s->answers.user);
+        page_print_fingerprint(s);
+    }
     putchar('\n');
     if (s->has_joined_group)
         printf("To write to %s without sudo, log in again.\n", s->mountpoint);
-    puts("To change anything, run setup again.");
+    puts("To change anything, use Settings in the page, or run setup again.");
 }
 
 int standalone_print_result(const struct standalone *s)

@@ -22,7 +22,7 @@ bool alerts_are_customized(const struct standalone *s)
     return mount_option_was_added(s, "alert-url-file") || mount_option_find(s, "alert-url", NULL);
 }
 
-static bool file_has(const char *text)
+bool alerts_file_has(const char *text)
 {
     VS_AUTO_FREE char *present = NULL;
     char path[MACHINE_PATH_BYTES];
@@ -40,7 +40,7 @@ static bool alerts_differ(const struct standalone *s)
         return false;
     if (access(alerts_url_file(path), F_OK) < 0 || mount_option_is_due(s, "alert-url-file"))
         return true;
-    return s->secrets.alert_url[0] != '\0' && !file_has(s->secrets.alert_url);
+    return s->secrets.alert_url[0] != '\0' && !alerts_file_has(s->secrets.alert_url);
 }
 
 /* Only the origin of the address is shown, because its path is the secret. */

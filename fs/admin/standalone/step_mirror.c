@@ -6,8 +6,7 @@
 #include <fcntl.h>
 #include <string.h>
 
-#define MIRROR_SERVICE "vstack-mirror@main"
-#define MIRROR_TIMER   MIRROR_SERVICE ".timer"
+#define MIRROR_TIMER MIRROR_SERVICE ".timer"
 
 enum { SETTINGS, SERVICE_DROP_IN, TIMER_DROP_IN, FILE_COUNT };
 
@@ -21,6 +20,17 @@ static void make_files(const struct standalone *s, struct own_file ret[FILE_COUN
                                        "[Timer]\nOnCalendar=\nOnCalendar=*-*-* %02u:00\n"
                                        "RandomizedDelaySec=0\n",
                                        s->answers.mirror_hour);
+}
+
+bool mirror_is_edited(const struct standalone *s)
+{
+    struct own_file files[FILE_COUNT];
+
+    make_files(s, files);
+    for (unsigned i = 0; i < FILE_COUNT; i++)
+        if (own_file_is_edited(&files[i]))
+            return true;
+    return false;
 }
 
 static bool is_wanted(const struct standalone *s)
@@ -96,7 +106,21 @@ static int end_mirror(struct standalone *s, const struct own_file *settings)
     return 0;
 }
 
-/* The dry run refuses the mirror of another library, and names the remedy. */
+/* A dry run refuses the mirror of another library, and names the remedy. A hold, as after a
+ * recovery, also fails it, but is reported only for a mirror that belongs to this library. */
+static int try_run(struct standalone *s)
+{
+    CLI_AUTO_JSON struct vs_json *report = NULL;
+    char ignored[VS_WHY_BYTES];
+
+    if (standalone_run(s, "vstackfs", "mirror", "--dry-run", s->mountpoint, s->answers.mirror) == 0)
+        return 0;
+    (void)program_run_json(
+        PROGRAM_ARGV("vstackfs", "mirror", "--dry-run", "--json", s->mountpoint, s->answers.mirror),
+        &report, ignored);
+    return vs_json_get(report, "hold") != NULL ? 0 : -EINVAL;
+}
+
 static int check_new_destination(struct standalone *s, const struct own_file *settings)
 {
     char former[UNIT_VALUE_BYTES];
@@ -109,7 +133,7 @@ static int check_new_destination(struct standalone *s, const struct own_file *se
                                settings->path, s->answers.mirror);
     if (is_in_use || vs_dir_is_empty(AT_FDCWD, s->answers.mirror) == 1)
         return 0;
-    return standalone_run(s, "vstackfs", "mirror", "--dry-run", s->mountpoint, s->answers.mirror);
+    return try_run(s);
 }
 
 /* The first run of a library that has videos can take days. */

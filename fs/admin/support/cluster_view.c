@@ -37,7 +37,9 @@ static struct vs_json *view_json(const struct cluster_json *file, const char *cl
                                  const struct meta_replica_status *metas, unsigned count,
                                  struct vs_json *nodes, const struct meta_replica_status *by)
 {
+    struct vs_json *machines = cluster_file_machines(cluster_file);
     const struct verdict_facts facts = { .cluster_file = cluster_file,
+                                         .machines = machines,
                                          .is_cluster = true,
                                          .is_local_cluster = verdict_is_local_cluster(file),
                                          .replicas = metas,
@@ -51,6 +53,7 @@ static struct vs_json *view_json(const struct cluster_json *file, const char *cl
 
     verdict_make(&facts, j, &verdict);
     verdict_tolerance_to_json(&facts, j);
+    vs_json_free(machines);
     if (facts.repair.is_known)
         vs_json_set(j, "repair", repair_report_json(&facts.repair));
     vs_json_set_text(j, "cluster", cluster_file);

@@ -187,17 +187,26 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
 }
 
 /* All data has been verified as recently as the disk whose scrub is the oldest. */
+static bool is_damage_repaired(const struct vs_json *status)
+{
+    const uint64_t left = number(status, "chunks_degraded") + number(status, "chunks_lost") +
+                          number(status, "bad_fragments");
+
+    return has(status, "chunks_degraded") && left == 0;
+}
+
 static void add_scrub(struct lines *l, const struct vs_json *status, int64_t now_s)
 {
-    uint64_t oldest_s = UINT64_MAX, damaged = 0;
-    struct row r = { "" };
+    uint64_t oldest_s = UINT64_MAX;
+    struct row r = { "" }, damaged = { "" };
 
     for (const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes")); n != NULL;
          n = vs_json_next(n)) {
         if (has(n, "bucket") || number(n, "fragments") == 0 ||
             strcmp(past_text(n, "state"), "down") == 0)
             continue;
-        damaged += number(n, "corrupt_records");
+        if (number(n, "corrupt_records") > 0)
+            append(&damaged, "%s%s", damaged.text[0] != '\0' ? ", " : " on ", past_text(n, "id"));
         if (number(n, "verified_s") < oldest_s)
             oldest_s = number(n, "verified_s");
     }
@@ -207,8 +216,9 @@ static void add_scrub(struct lines *l, const struct vs_json *status, int64_t now
         append(&r, "not finished on all disks yet");
     else
         append_age(&r, oldest_s, now_s);
-    if (damaged + number(status, "bad_fragments") > 0)
-        append(&r, ", damage was found");
+    if (damaged.text[0] != '\0' || number(status, "bad_fragments") > 0)
+        append(&r, ", damage was found%s, and %s", damaged.text,
+               is_damage_repaired(status) ? "has been repaired" : "is not repaired yet");
     else if (oldest_s > 0)
         append(&r, ", no damage found");
     add_fact(l, "scrub", &r);

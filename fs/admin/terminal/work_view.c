@@ -122,6 +122,15 @@ static bool recode_step(struct work *w, const struct repair_report *r, uint64_t 
 
 /* ---- scrub ---- */
 
+static void note_damage(struct work *w, const char *id, uint64_t fragments)
+{
+    const size_t len = w->damaged > 0 ? strlen(w->damaged_nodes) : 0;
+
+    snprintf(w->damaged_nodes + len, sizeof(w->damaged_nodes) - len, "%s%s", len > 0 ? ", " : "",
+             id);
+    w->damaged += fragments;
+}
+
 /* Return the percentage of a node's scrub; 100 only when it has finished. */
 static uint64_t scrub_percent(struct work *w, const char *id, const struct vs_json *node)
 {
@@ -130,7 +139,8 @@ static uint64_t scrub_percent(struct work *w, const char *id, const struct vs_js
     uint64_t percent, fragments;
 
     if (past_number(node, "corrupt_records") > past_number(was, "corrupt_records"))
-        w->damaged += past_number(node, "corrupt_records") - past_number(was, "corrupt_records");
+        note_damage(w, id,
+                    past_number(node, "corrupt_records") - past_number(was, "corrupt_records"));
     if (past_number(node, "verified_s") > past_number(was, "verified_s") &&
         vs_json_get(node, "scrub_percent") == NULL)
         return 100;

@@ -29,6 +29,7 @@ struct work {
     /* results of the last step */
     uint64_t done, total;           /* total 0: not known */
     uint64_t left_s;                /* 0: not known */
+    char damaged_nodes[200];        /* WORK_SCRUB: "n2, n4" */
     uint64_t damaged, skipped;      /* WORK_SCRUB: fragments found, and disks not scrubbed */
     char detail[WORK_TEXT_BYTES];   /* what is left */
     char obstacle[WORK_TEXT_BYTES]; /* "": none */

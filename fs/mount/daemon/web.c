@@ -1,11 +1,20 @@
 /* web: the child of a mount with --web, vstackfs --page. It writes one line to standard output:
  * "+", the port, and maybe a sentence; or the reason why there is no page. */
 #include "fs/mount/daemon/web.h"
+#include "common/base/log.h"
+#include "common/base/sha.h"
+#include "common/os/memory_size.h"
+#include "common/text/charset.h"
+#include "fs/confine/own_files.h"
+#include "fs/confine/sandbox.h"
+#include "fs/mount/daemon/web_helper.h"
+#include "ingest/cut/host.h"
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -14,11 +23,79 @@
 #define WEB_CHILD_ALWAYS "always"
 #define WEB_CHILD_MANAGE "manage"
 
+/* ---- the server and its helper ---- */
+
+static int start_parser_through_helper(int *ret_socket)
+{
+    const int channel = helper_begin(&(struct helper_request){ .verb = HELPER_START_PARSER }, NULL);
+    int r;
+
+    if (channel < 0)
+        return channel;
+    r = helper_finish(channel, NULL, ret_socket);
+    if (r == 0)
+        return channel;
+    close(channel);
+    return r;
+}
+
+/* These read files at their first use. */
+static void preload_libraries(void)
+{
+    uint8_t digest[VS_SHA256_BYTES];
+
+    (void)memory_is_ample();
+    vs_sha256("", 0, digest);
+    charset_load_converters();
+}
+
+int web_listen(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES])
+{
+    const int listen_fd = web_server_listen(config, ret_port, why);
+    const char *gaps = web_sandbox_gaps();
+    const size_t len = strlen(why);
+
+    if (listen_fd >= 0 && gaps[0] != '\0')
+        snprintf(why + len, VS_WHY_BYTES - len, "%s%s", len > 0 ? "   " : "", gaps);
+    return listen_fd;
+}
+
+int web_serve(const char *mountpoint, int listen_fd, int parent_fd, char why[VS_WHY_BYTES])
+{
+    int pair[2], r;
+    pid_t helper = -1;
+
+    fflush(NULL);
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) == 0)
+        helper = fork();
+    if (helper < 0)
+        return vs_explain(-EAGAIN, why, "cannot start the helper: %s", strerror(errno));
+    if (helper == 0) {
+        close(listen_fd);
+        close(pair[0]);
+        web_helper_main(pair[1], mountpoint, parent_fd);
+    }
+    close(pair[1]);
+    preload_libraries();
+    helper_connect(pair[0]);
+    own_files_redirect_reads();
+    cutter_host_delegate(start_parser_through_helper);
+    r = web_sandbox_enter(mountpoint, listen_fd, pair[0], why);
+    if (r == 0)
+        r = web_server_start(listen_fd, why);
+    if (r == 0)
+        helper_await_close(pair[0]);
+    return r;
+}
+
+/* ---- as the child of a mount ---- */
+
 int web_child_main(int argc, char **argv)
 {
     struct web_config config;
     char why[VS_WHY_BYTES];
     uint16_t port;
+    int listen_fd;
 
     if (argc < 7) /* After an upgrade, a supervisor of an older release passes fewer arguments. */
         return 1;
@@ -33,14 +110,17 @@ int web_child_main(int argc, char **argv)
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN); /* It asks the mount to open its log again. */
     umask(0022);             /* The files of the mount are private, uploaded films are not. */
-    if (web_server_start(&config, &port, why) < 0) {
+    listen_fd = web_listen(&config, &port, why);
+    if (listen_fd < 0) {
         puts(why);
         return 1;
     }
     printf("+%u %s\n", port, why);
     fflush(stdout);
-    web_wait_for_end(config.mountpoint, STDIN_FILENO);
-    return 0;
+    if (web_serve(config.mountpoint, listen_fd, STDIN_FILENO, why) == 0)
+        return 0;
+    vs_error("web page: %s -> no web page until the next mount", why);
+    return 1;
 }
 
 int web_child_start(struct vs_child *ret, const char *program, const struct web_config *config,

@@ -37,4 +37,10 @@ int web_child_main(int argc, char **argv);
  * page like this (meta/daemon/web.h). Call this before any thread is started. */
 int web_mount_start(const char *cluster_file, const char *key_file, char ret[CLI_PATH_BYTES]);
 
+/* web_server_listen(). After a success, `why` also says what this kernel cannot enforce. */
+int web_listen(const struct web_config *config, uint16_t *ret_port, char why[VS_WHY_BYTES]);
+/* Fork the helper, confine this process, which has no other thread, and serve until the mount ends.
+ * `parent_fd` is that of web_wait_for_end(). */
+int web_serve(const char *mountpoint, int listen_fd, int parent_fd, char why[VS_WHY_BYTES]);
+
 #endif

@@ -10,6 +10,7 @@
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/read_report.h"
+#include "fs/mount/point/page_mark.h"
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -260,6 +261,8 @@ static int work_write(struct fuse_call *c)
 
     c->count = (int64_t)c->len;
     if (c->file->control != NULL) {
+        if (page_mark_is_on(fuse_req_ctx(c->req)->pid))
+            c->file->control->is_of_page = true;
         c->count = control_write(c->fs, c->file->control, c->text, c->len);
         c->file->control_answer = c->offset + c->len;
         return c->count < 0 ? (int)c->count : 0;

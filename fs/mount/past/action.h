@@ -36,7 +36,8 @@ struct action {
     struct ns_time mtime;              /* EXTRACT, REVERT, ATTR, DIR_TIME */
     uint32_t set;                      /* ATTR: enum ns_set */
     bool is_final;                     /* UNLINK: the trash does not keep the file */
-    bool is_parking; /* MOVE: to a temporary name, to break a cycle; not reported */
+    bool is_numbered; /* LINK, EXTRACT: its own name is taken, so `to` is a numbered one */
+    bool is_parking;  /* MOVE: to a temporary name, to break a cycle; not reported */
 };
 
 /* A zeroed list is empty. */

@@ -491,6 +491,11 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     return -EINVAL;
 }
 
+static bool is_command_of_page(const struct control_command *c)
+{
+    return c->verb == CONTROL_SCRUB || (c->verb == CONTROL_NODE_STATE && c->state != NS_NODE_GONE);
+}
+
 static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_json *cmd,
                        struct vs_json *answer, char why[VS_WHY_BYTES])
 {
@@ -499,6 +504,8 @@ static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_
 
     why[0] = '\0';
     r = control_command_read(cmd, &c, why);
+    if (r == 0 && f->is_of_page && !is_command_of_page(&c))
+        r = vs_explain(-EPERM, why, "the web server may not use the command %s", c.word);
     if (r == 0)
         r = control_do(fs, f, &c, cmd, answer, why);
     if (r < 0 && why[0] == '\0')

@@ -62,6 +62,7 @@ struct control_file {
     pthread_mutex_t lock;      /* Several threads may read and write the same descriptor. */
     struct vs_buf text;        /* the text that a read returns; under `lock` */
     struct control_text *made; /* the shared text of which `text` is a copy, or NULL */
+    _Atomic bool is_of_page;   /* The web server has written to it (fs/mount/point/page_mark.h). */
     struct drill *drill; /* that was begun here (fs/mount/report/drill.h), or NULL; under `lock` */
 };
 int control_open(struct vsfs *fs, uint64_t ino, struct control_file **ret);

@@ -3,6 +3,7 @@
 #include "fs/mount/report/evidence.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/cluster/file.h"
 #include "common/os/min_timeout.h"
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
@@ -41,7 +42,7 @@ struct task {
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
-    struct vs_json *report, *failed_nodes;
+    struct vs_json *report, *failed_nodes, *machines;
 };
 
 static struct task *task_of(struct timed_call *c)
@@ -56,6 +57,7 @@ static void task_free(struct timed_call *c)
     census_report_close(&t->count);
     vs_json_free(t->report);
     vs_json_free(t->failed_nodes);
+    vs_json_free(t->machines);
     free(t);
 }
 
@@ -168,6 +170,7 @@ static void run_details(struct timed_call *c)
     cost_add(fs, j);
     (void)mirrors_add(fs, j);
     t->failed_nodes = failed_nodes_describe(fs);
+    t->machines = cluster_file_machines(fs->opt.cluster_file);
     if (t->count.lost.len > 0)
         t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
                                        t->count.lost.len / sizeof(struct vs_id), j);
@@ -213,6 +216,7 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
         return false;
     e->report = t->report;
     e->failed_nodes = t->failed_nodes;
+    e->machines = t->machines;
     add_trash_facts(t, e, f);
     f->holds_deleted_chunks = t->stats.brake[0] != '\0' && t->stats.released_waiting > 0;
     memcpy(e->setting, t->setting, sizeof(e->setting));
@@ -245,7 +249,7 @@ void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e
     struct task *change =
         fs->change_error != 0 ? task_start(&fs->change_checks, 1, run_change_check, &t) : NULL;
 
-    e->report = e->failed_nodes = NULL;
+    e->report = e->failed_nodes = e->machines = NULL;
     e->setting[0] = '\0';
     f->setting = e->setting;
     f->replicas = e->replicas;

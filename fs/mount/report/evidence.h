@@ -27,6 +27,7 @@ struct evidence {
     /* The members of the status that come from the metadata and the count. The caller frees it. */
     struct vs_json *report;
     struct vs_json *failed_nodes; /* fs/mount/report/failed_nodes.h, or NULL; the caller frees it */
+    struct vs_json *machines;     /* from cluster_file_machines(); the caller frees it */
 };
 
 /* Fill in `e`, and the facts about the metadata, its replicas and the chunks, which point into `e`.

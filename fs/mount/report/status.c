@@ -9,6 +9,7 @@
 #include "fs/mount/report/evidence.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/start/cluster.h"
+#include "fs/mount/start/key.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/report/nodes_report.h"
@@ -147,6 +148,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->mountpoint = fs->opt.mountpoint;
     f->data_dir = fs->opt.data_dir;
     f->cluster_file = fs->opt.cluster_file;
+    f->key_file = data_key_file(fs);
     f->is_cluster = fs->nodes != NULL;
     f->is_local_cluster = f->is_cluster && verdict_is_local_cluster(data_cluster_file(fs));
     f->now_s = vsfs_now(fs).s;
@@ -253,7 +255,9 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     status_facts(fs, j, &f);
     f.nodes = nodes = status_nodes(fs, e.failed_nodes, &fragment_bytes);
     vs_json_free(e.failed_nodes);
+    f.machines = e.machines;
     verdict_make(&f, j, verdict);
+    vs_json_free(e.machines);
     verdict_tolerance_to_json(&f, j);
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);

@@ -142,6 +142,8 @@ static void add_recovery_advice(const struct vsfs *fs, char *why)
         if (s3_place_is(disk) || data_store_exists(disk))
             fprintf(f, " --disk '%s'", disk);
     }
+    if (data_key_file(fs) != NULL)
+        fprintf(f, " --key-file '%s'", data_key_file(fs));
     fputc('`', f);
     fclose(f);
 }

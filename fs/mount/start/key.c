@@ -145,3 +145,13 @@ int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES])
     vs_buf_close(&text);
     return r;
 }
+
+const char *data_key_file(const struct vsfs *fs)
+{
+    const char *file = fs->opt.key_source != NULL ? fs->opt.key_source->file : NULL;
+
+    /* Standard input and pipes cannot be read again. */
+    if (file == NULL || file[0] != '/' || strncmp(file, "/dev/fd/", strlen("/dev/fd/")) == 0)
+        return NULL;
+    return file;
+}

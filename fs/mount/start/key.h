@@ -14,6 +14,9 @@
  * Needs fs->meta. */
 int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES]);
 
+/* Return the key file of this mount, for a command that is advised; NULL if it has none. */
+const char *data_key_file(const struct vsfs *fs);
+
 /* Say whether a store of this data directory was encrypted when it was last mounted. Then its
  * secret is better read before there are threads, so that Ctrl-C at the prompt leaves the terminal
  * in order. */

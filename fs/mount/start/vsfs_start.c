@@ -24,6 +24,7 @@
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/disk.h"
 #include "fs/mount/start/disk_cache_dir.h"
+#include "fs/mount/start/key.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/stop_limit.h"
 #include "fs/mount/tree/files.h"
@@ -304,18 +305,21 @@ static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
 static int explain_old_metadata(const struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     const char *node = id_fence_rejected_by(fs->fence);
+    char key_option[400] = "";
 
+    if (data_key_file(fs) != NULL)
+        snprintf(key_option, sizeof(key_option), " --key-file '%.380s'", data_key_file(fs));
     if (fs->metas != NULL)
         return vs_explain(-VS_EFORGOT, why,
                           "the metadata of the replicas is older than node %s, or from another "
                           "history; the nodes were not changed; put the current metadata back, or "
-                          "run `vstackfs recover`",
-                          node);
+                          "run `vstackfs recover%s`",
+                          node, key_option);
     return vs_explain(-VS_EFORGOT, why,
                       "%.600s/meta is older than node %s, or from another history; the nodes were "
                       "not changed; put the current metadata back, or run `vstackfs recover --data "
-                      "%.600s`",
-                      fs->opt.data_dir, node, fs->opt.data_dir);
+                      "%.600s%s`",
+                      fs->opt.data_dir, node, fs->opt.data_dir, key_option);
 }
 
 /* This comes before anything that changes a node. A worker that takes over keeps serving reads. */

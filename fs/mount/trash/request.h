@@ -25,10 +25,14 @@ struct trash_request {
     uint32_t verb;       /* enum trash_verb */
     uint32_t is_dry_run; /* RESTORE, UNDO */
     union {
-        int64_t since_s; /* UNDO */
-        uint64_t inode;  /* DISCARD: what `path` must lead to */
+        int64_t since_s;   /* UNDO */
+        uint64_t first_id; /* RESTORE: see id_count */
+        uint64_t inode;    /* DISCARD: what `path` must lead to */
     };
-    uint32_t since_ns;
+    union {
+        uint32_t since_ns; /* UNDO */
+        uint32_t id_count; /* RESTORE: only so many entries from first_id on; 0: all entries */
+    };
     union {
         /* CONFIG: the new retention; POLICY: the new enum trash_policy; negative: only report it */
         int32_t days;

@@ -222,6 +222,7 @@ static void number_name(struct restore *r, struct action *a)
     if (path == NULL)
         return;
     memcpy(path, was.path, dir_len);
+    a->is_numbered = true;
     a->to.path = path;
     a->to.name = path + dir_len;
     for (unsigned n = 2; n <= NS_NAME_NUMBER_MAX && r->p->list.error == 0; n++) {
@@ -266,10 +267,19 @@ static bool restore_record(struct restore *r, const struct trash_record *t,
     return is_named;
 }
 
+static bool is_requested(const struct plan *p, const struct trash_record *t)
+{
+    const struct trash_request *q = p->q;
+
+    return q->id_count == 0 || (t->seq >= q->first_id && t->seq - q->first_id < q->id_count);
+}
+
 static bool is_candidate(struct plan *p, const struct trash_record *t)
 {
     const bool is_version = t->kind == TRASH_REWRITTEN && t->size > 0 && t->place.dir != 0;
 
+    if (!is_requested(p, t))
+        return false;
     return (t->kind == TRASH_REMOVED || is_version) && (t->flags & TRASH_F_RESTORED) == 0 &&
            plan_covers(p, &t->place) && plan_may_list(p, t->place.dir);
 }
@@ -281,6 +291,8 @@ static const struct trash_place *place_for(struct restore *r, const struct trash
     struct plan *p = r->p;
     struct ns_attr attr;
 
+    if (!is_requested(p, t))
+        return NULL;
     if (t->kind == TRASH_REWRITTEN && t->ino == r->file && t->size > 0 &&
         (t->flags & TRASH_F_RESTORED) == 0)
         return &r->file_at;

@@ -81,6 +81,7 @@ static void run_list(struct plan *p, struct vs_json *response)
             continue;
         j = vs_json_object();
         path_json(j, "path", &t->place);
+        vs_json_set_u64(j, "id", t->seq);
         vs_json_set_text(j, "type", S_ISDIR(t->mode) ? "directory" : "file");
         vs_json_set_text(j, "change", t->kind == TRASH_REMOVED ? "deleted" : "overwritten");
         vs_json_set_u64(j, "time_s", (uint64_t)t->time.s);
@@ -143,6 +144,8 @@ static void actions_json(const struct plan *p, struct vs_json *response)
             path_json(j, "from", &a->from);
         if (a->status < 0)
             vs_json_set_text(j, "error", action_error(a));
+        if (a->is_numbered || a->status == -EEXIST)
+            vs_json_set_bool(j, "name_taken", true);
         failed += a->status < 0;
         changed += a->status >= 0;
         vs_json_add(list, j);

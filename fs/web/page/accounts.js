@@ -1,7 +1,8 @@
-// The viewer's password and, for administrators, the users and the share links.
-import { announce, button, byId, listRow, messageOf, moment, post, showForm } from "./forms.js";
+// The sections of Settings with the viewer's password and, for administrators, the users and the share links.
+import { heading } from "./activity.js";
+import { announce, button, moment, post, settingRow, settingRows, showForm } from "./forms.js";
 import { decodePath, readable } from "./path.js";
-import { ask, card, make } from "./text.js";
+import { ask, make } from "./text.js";
 
 /** @typedef {{name: string, role: string, unix_user?: string}} User */
 /** @typedef {{id: string, link: string, user?: string, until_s: number}} Link */
@@ -10,6 +11,8 @@ import { ask, card, make } from "./text.js";
 const ROLES = { watch: "May watch", upload: "May watch and upload", administer: "Administrator" };
 /** @type {User} */
 let me;
+/** @type {() => Promise<void>} */
+let reloadView;
 
 const field = (/** @type {string} */ text, /** @type {HTMLElement} */ input) => make("label", {}, text, input);
 const newPassword = (/** @type {boolean} */ required) => make("input", { type: "password", autocomplete: "new-password", minLength: 8, required });
@@ -17,8 +20,7 @@ const newPassword = (/** @type {boolean} */ required) => make("input", { type: "
 /** @param {Parameters<typeof showForm>[0]} form */
 async function change(form) {
   await showForm(form);
-  await load();
-  byId("content").focus();
+  await reloadView();
 }
 
 function changePassword() {
@@ -28,7 +30,7 @@ function changePassword() {
     content: [make("input", { hidden: true, autocomplete: "username", value: me.name }), field("Current password", old), field("New password", fresh), field("New password again", again), "Your other devices will be signed out."],
     async submit() {
       if (fresh.value !== again.value) throw new Error("The new passwords do not match.");
-      await post("/sign-in", { name: me.name, password: old.value, new_password: fresh.value });
+      await post("/sign-in", { name: me.name, password: old.value, new_password: fresh.value, page: true });
       announce("Your password was changed.");
     } });
 }
@@ -54,40 +56,39 @@ function editUser(user, users) {
  * @param {() => unknown} action */
 const rowButton = (verb, name, action) => button(verb, action, { attributes: { "aria-label": `${verb} ${name}` } });
 
-/** @param {{users: User[]}} answer */
-const userList = ({ users }) => [
-  make("ul", { className: "listing" }, ...users.map((user) => listRow(user.name, `${ROLES[user.role]}${user.unix_user ? ` · as the Unix user ${user.unix_user}` : ""}`,
-    ...(user.name === me.name ? [] : [rowButton("Edit", user.name, () => editUser(user, users)),
-      rowButton("Remove", user.name, () => change({ title: `Remove ${user.name}?`, verb: "Remove", isDangerous: true,
-        content: ["The user is signed out at once. Their files stay."], submit: () => post("/api/users", { name: user.name, remove: true }) }))])))),
-  button("Add a user", () => editUser(null, users), { id: "add-user" })];
+/** @param {User} user */
+const removeUser = ({ name }) => change({ title: `Remove ${name}?`, verb: "Remove", isDangerous: true,
+  content: ["The user is signed out at once. Their files stay."], submit: () => post("/api/users", { name, remove: true }) });
+
+/** @param {User} user
+ * @param {User[]} users */
+function userRow(user, users) {
+  const tie = user.unix_user ? `As the Unix user ${user.unix_user}` : "";
+  if (user.name === me.name) return settingRow(`${user.name} (you)`, ROLES[user.role], tie, button("Change password", changePassword, { id: "change-password" }));
+  return settingRow(user.name, ROLES[user.role], tie, rowButton("Edit", user.name, () => editUser(user, users)), rowButton("Remove", user.name, () => removeUser(user)));
+}
 
 /** @param {Link} link */
 function linkRow({ id, link, user, until_s: until }) {
   const path = readable(decodePath(/film=([^&]*)/.exec(link)?.[1] ?? ""));
-  return listRow(path, `${user ? `by ${user} · ` : ""}until ${moment(until)}`,
+  return settingRow(path, `Until ${moment(until)}`, user ? `Created by ${user}` : "",
     rowButton("Revoke", path, () => change({ title: `Revoke the link to “${path}”?`, verb: "Revoke", isDangerous: true,
       content: ["The link stops working at once."], submit: () => post(`/api/links?revoke=${id}`) })));
 }
 
-/** @param {{links: Link[]}} answer */
-const linkList = ({ links }) => [links.length ? make("ul", { className: "listing" }, ...links.map(linkRow))
-  : make("p", { textContent: "There are none. To share a video, press “Create a link” below the player." })];
-
-async function load() {
-  const failure = (/** @type {unknown} */ error) => [make("p", { textContent: messageOf(error) })];
-  const cards = me.role !== "administer" ? [] : [card("Users", ...await ask("/api/users").then(userList, failure)),
-    card("Share links", ...await ask("/api/links").then(linkList, failure))];
-  const signOut = () => fetch("/sign-out", { method: "POST" }).finally(() => location.replace("/"));
-  byId("account").replaceChildren(make("header", {}, make("h1", { textContent: "Account" })),
-    card(`Signed in as ${me.name}`, make("div", { className: "buttons" },
-      button("Change password", changePassword, { id: "change-password" }), button("Sign out", signOut, { id: "sign-out" }))), ...cards);
-}
-
-/** @param {User} viewer */
-export function showAccount(viewer) {
+/** @param {User} viewer
+ * @param {() => Promise<void>} reload is called after a change
+ * @returns {Promise<Node[]>} */
+export async function accountSections(viewer, reload) {
   me = viewer;
-  document.title = "Account – V-Stack";
-  announce("");
-  return load();
+  reloadView = reload;
+  if (me.role !== "administer") return [settingRows(userRow(me, []))];
+  /** @type {[{users: User[]}, {links: Link[]}]} */
+  const [{ users }, { links }] = await Promise.all([ask("/api/users"), ask("/api/links")]);
+  return [
+    make("div", { className: "with-button" }, heading("Users", "Of this page; the Samba share has its own"), button("Add user", () => editUser(null, users), { id: "add-user" })),
+    settingRows(...users.map((user) => userRow(user, users))),
+    heading("Share links", "Each plays one video without sign-in"),
+    links.length ? settingRows(...links.map(linkRow)) : make("p", { className: "note", textContent: "There are none. To share a video, press “Create a link” below the player." }),
+  ];
 }

@@ -1,10 +1,12 @@
 // The actions on files and folders. Each asks in a dialog, and resolves when that has closed.
 import { announce, button, messageOf, post, showForm } from "./forms.js";
 import { encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
+import { restore } from "./restore.js";
 import { ask, bytes, count, make, redundancy, redundancyMeaning } from "./text.js";
-import { exactPath, restorePaths } from "./versions.js";
+import { exactPath } from "./versions.js";
 
 /** @typedef {import("./library.js").Entry} Entry */
+/** @typedef {import("./versions.js").Item} Item */
 
 const YIELD_SHARE = 0.04; // of the space: twice that at which the trash yields
 const SCHEMES = ["auto", "rs:3+2", "rs:4+2", "rs:6+3", "replicate:3", "replicate:4", "replicate:5"];
@@ -147,21 +149,25 @@ function deletionPromise({ files, unkept, days, isSpaceLow }) {
   return [`You can restore it from the trash for up to ${count(days, "day")}, or until new files need the space.`, false];
 }
 
-/** Offer "Undo" only for what the trash has now, from this deletion.
+/** Offer "Undo" for what this deletion has put into the trash, and for nothing that was deleted before or afterwards.
  * @param {Entry[]} entries
- * @param {Set<string>} older the snapshots of the entries that it had before */
-async function announceDeletion(entries, older) {
-  const paths = new Set((await trashItems(entries)).filter((item) => !older.has(item.snapshot ?? "") && item.change === "deleted").map(exactPath));
-  if (!entries.every((entry) => paths.has(entry.path))) announce(`Deleted ${describe(entries)}.`);
-  else announce(`Moved ${describe(entries)} to the trash.`, () => restorePaths(entries.map((entry) => entry.path)));
+ * @param {Item[]} before what the trash had */
+async function offerUndo(entries, before) {
+  const lastOlder = before.at(-1)?.id ?? -1;
+  const added = (await trashItems(entries) ?? []).filter((item) => Number(item.id) > lastOlder && item.change === "deleted");
+  const paths = new Set(added.map(exactPath));
+  if (!entries.every((entry) => paths.has(entry.path))) return;
+  /** @type {[number, number]} */
+  const ids = [Number(added[0].id), Number(added.at(-1)?.id)];
+  announce(`Moved ${describe(entries)} to the trash.`, () => restore(entries.map(({ path }) => ({ path, ids }))));
 }
 
 /** @param {Entry[]} entries
- * @returns {Promise<import("./versions.js").Item[]>} */
+ * @returns {Promise<Item[] | null>} the oldest first; null if the trash cannot be read */
 function trashItems(entries) {
   let common = entries[0].path;
   while (common && !entries.every(({ path }) => path === common || path.startsWith(`${common}/`))) common = folderOf(common);
-  return ask(`/api/trash?path=${encodePath(common)}`).then((answer) => answer.entries, () => []);
+  return ask(`/api/trash?path=${encodePath(common)}`).then((answer) => answer.entries, () => null);
 }
 
 /** @param {Entry[]} entries */
@@ -170,7 +176,8 @@ export async function remove(entries) {
   const promise = make("p", { attributes: { role: "status" } });
   let isPlanned = false;
   let isKept = false;
-  const older = trashItems(entries).then((items) => new Set(items.map((item) => item.snapshot ?? "")));
+  /** @type {Item[] | null} */
+  let before = null;
   planDeletion(entries).then((plan) => {
     const [text, isWarning] = deletionPromise(plan);
     usage.textContent = `This deletes ${count(plan.files, "file")}, ${bytes(plan.bytes)} in all.`;
@@ -183,9 +190,9 @@ export async function remove(entries) {
   const deleteAll = forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`);
   return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content: [usage, promise], async submit() {
     if (!isPlanned) throw new Error("Wait until the files are counted.");
-    const before = await older;
+    before ??= await trashItems(entries);
     await deleteAll();
-    if (isKept) await announceDeletion(entries, before);
+    if (isKept && before) await offerUndo(entries, before);
   } });
 }
 

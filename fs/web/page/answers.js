@@ -55,9 +55,13 @@ function scrub(status) {
   /** @type {import("./disks.js").Disk[]} */
   const disks = (status.nodes ?? []).filter((/** @type {import("./disks.js").Disk} */ disk) => !disk.bucket && disk.state !== "down" && disk.fragments > 0);
   const oldest = Math.min(...disks.map((disk) => disk.verified_s ?? 0));
-  const hasDamage = status.bad_fragments > 0 || disks.some((disk) => disk.corrupt_records > 0);
+  const damaged = disks.filter((disk) => disk.corrupt_records > 0).map((disk) => disk.id).join(", ");
+  const isRepaired = status.chunks_degraded === 0 && status.chunks_lost === 0 && !status.bad_fragments;
   if (disks.length === 0) return { value: "None", detail: "No disk has data" };
-  if (hasDamage) return { value: oldest ? ago(oldest) : "Not yet", detail: "Damage was found", warns: true };
+  if (damaged || status.bad_fragments > 0) {
+    return { value: oldest ? ago(oldest) : "Not yet", warns: !isRepaired,
+      detail: `Damage${damaged && ` on ${damaged}`} ${isRepaired ? "was repaired" : "is not repaired yet"}` };
+  }
   return oldest ? { value: ago(oldest), detail: "No damage found" } : { value: "Not yet", detail: "Not finished on all disks" };
 }
 

@@ -1,7 +1,7 @@
 // Dialogs, and the requests that change something.
 import { icon } from "./icons.js";
 import { checkSession } from "./path.js";
-import { make } from "./text.js";
+import { ask, make } from "./text.js";
 
 /** An element of index.html.
  * @param {string} id */
@@ -13,13 +13,16 @@ export const messageOf = (error) => (error instanceof Error ? error.message : St
 /** @param {number} seconds since 1970 */
 export const moment = (seconds) => new Date(seconds * 1000).toLocaleString("en", { dateStyle: "medium", timeStyle: "medium" });
 
-/** A row of a list with buttons.
+/** A row of the Settings view.
  * @param {string} name
- * @param {string} facts
+ * @param {string} value
+ * @param {string} note
  * @param {...(Node | null)} buttons */
-export const listRow = (name, facts, ...buttons) => make("li", {},
-  make("span", { className: "label" }, make("span", { className: "name", textContent: name }), make("span", { className: "facts", textContent: facts })),
-  make("span", { className: "buttons" }, ...buttons));
+export const settingRow = (name, value, note, ...buttons) => make("li", {}, make("b", { className: "name", textContent: name }),
+  make("div", {}, value, make("p", { className: "note", textContent: note })), make("div", { className: "buttons" }, ...buttons));
+
+/** @param {...Node} rows */
+export const settingRows = (...rows) => make("ul", { className: "listing card" }, ...rows);
 
 /** @param {string} text
  * @param {() => unknown} onclick
@@ -41,14 +44,29 @@ addEventListener("click", ({ target }) => {
   if (menu?.matches(":popover-open")) menu.hidePopover();
 }, { capture: true });
 
-/** POST, and return the JSON response. An error has the server's message.
+// Proves for a few minutes that the password was entered again. Unlike the cookie, it is never stored.
+let confirmation = "";
+
+async function confirmPassword() {
+  const { name } = await ask("/api/me");
+  const password = make("input", { id: "confirm-password", type: "password", autocomplete: "current-password", required: true });
+  confirmation = "";
+  await showForm({ title: "Enter your password", verb: "Confirm",
+    content: ["This cannot be undone, or changes how the library is protected.", make("input", { hidden: true, autocomplete: "username", value: name }),
+      make("label", {}, `Password of ${name}`, password)],
+    async submit() { ({ confirmation } = await post("/sign-in", { name, password: password.value, confirm: true })); } });
+  if (!confirmation) throw new Error("This was not done, because it needs your password.");
+}
+
+/** POST, and return the JSON response. It asks for the password if the server wants that. An error has the server's message.
  * @param {string} url
  * @param {object} [data] is sent as JSON
  * @returns {Promise<any>} */
 export async function post(url, data) {
-  const response = await fetch(url, { method: "POST", body: JSON.stringify(data) }).catch(() => null);
+  const response = await fetch(url, { method: "POST", headers: { "X-Confirmation": confirmation }, body: JSON.stringify(data) }).catch(() => null);
   if (!response) throw new Error("The server does not respond. Is the library still mounted?");
   const body = await response.json().catch(() => ({}));
+  if (body.code === "confirm") return confirmPassword().then(() => post(url, data));
   if (body.code !== "password") checkSession(response);
   if (!response.ok) throw new Error(body.error ?? `The server returned HTTP ${response.status}.`);
   return body;

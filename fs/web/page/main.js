@@ -1,12 +1,12 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage (formerly #live), #account or
-// #play=PATH. So links, bookmarks and the back button work. What the viewer may not do is not shown.
-import { showAccount } from "./accounts.js";
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage (formerly #live), #settings (formerly
+// #account) or #play=PATH. So links, bookmarks and the back button work. What the viewer may not do is not shown.
 import { drawIcons } from "./icons.js";
 import { leaveLibrary, loadTopFolders, markTopFolder, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
 import { currentPath, followAddress } from "./player.js";
 import { setViewer } from "./position.js";
 import { allowSharing, updateSelection } from "./selection.js";
+import { showSettings } from "./settings.js";
 import { shareVideo } from "./share.js";
 import { hideStorage, showStorage, watchHealth } from "./storage.js";
 import { ask } from "./text.js";
@@ -20,6 +20,7 @@ const roles = ["link", "watch", "upload", "administer"]; // each may do what tho
 const me = await ask("/api/me").catch(() => ({ role: "watch" })); // The library says what is wrong.
 const linked = decodePath(/[?&]film=([^&]*)/.exec(location.search)?.[1] ?? ""); // by a link to this film alone
 const may = (role) => roles.indexOf(me.role) >= roles.indexOf(role);
+const hasSettings = Boolean(me.name || me.manages);
 let shown = null; // the hash of the view that is shown, which stays behind the player
 
 function route() {
@@ -27,22 +28,22 @@ function route() {
   const hash = video === null ? location.hash.slice(1) : shown ?? folderLink(folderOf(video)).slice(1);
   followAddress();
   if (hash === "content" && shown !== null) return; // The skip link only moves the focus.
-  const view = new Map([["content", ""], ["live", "storage"]]).get(hash) ?? hash;
+  const view = new Map([["content", ""], ["live", "storage"], ["account", "settings"]]).get(hash) ?? hash;
   if (view !== shown) show(view);
 }
 
 function show(hash) {
   const isStorage = hash === "storage";
   const isRefresh = hash === shown;
-  const isAccount = hash === "account" && Boolean(me.name);
+  const isSettings = hash === "settings" && hasSettings;
   if (!isRefresh) leaveLibrary();
   shown = hash;
-  document.getElementById("library").hidden = isStorage || isAccount || hash === "trash";
-  document.getElementById("account").hidden = !isAccount;
+  document.getElementById("library").hidden = isStorage || isSettings || hash === "trash";
+  document.getElementById("settings").hidden = !isSettings;
   document.getElementById("trash").hidden = hash !== "trash";
   document.getElementById("storage").hidden = !isStorage;
-  for (const name of ["library", "recent", "trash", "storage", "account"])
-    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "storage", "account"].includes(hash) ? hash : "library") ? "page" : null;
+  for (const name of ["library", "recent", "trash", "storage", "settings"])
+    document.getElementById(`go-${name}`).ariaCurrent = name === (["recent", "trash", "storage", "settings"].includes(hash) ? hash : "library") ? "page" : null;
   markTopFolder();
   updateSelection();
   if (hash !== "trash") hideTrash();
@@ -62,8 +63,8 @@ function show(hash) {
     showSearch(text);
   } else if (hash === "trash") {
     showTrash(isRefresh);
-  } else if (isAccount) {
-    showAccount(me);
+  } else if (isSettings) {
+    showSettings(me);
   } else if (hash === "recent") {
     showRecent();
   } else {
@@ -98,7 +99,7 @@ setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
 if (may("upload")) mountUploads(document.getElementById("upload-area"), currentFolder, Boolean(me.manages));
 if (may("administer")) watchHealth();
 if (may("watch")) loadTopFolders();
-document.getElementById("go-account").hidden = !me.name;
+document.getElementById("go-settings").hidden = !hasSettings;
 if (me.name && may("administer")) {
   share.hidden = false;
   share.addEventListener("click", () => shareVideo(currentPath()));

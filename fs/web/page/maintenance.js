@@ -1,4 +1,5 @@
 // The actions of the Storage view, their dialogs, and the results of the last check and drill.
+import { chooseDisk } from "./disk-choice.js";
 import { machineOf, OBJECT_STORAGE, THIS_MACHINE } from "./disks.js";
 import { messageOf, post, showForm } from "./forms.js";
 import { ask, bytes, count, make } from "./text.js";
@@ -49,37 +50,43 @@ function isOnServer(disk, hosts) {
   return [THIS_MACHINE, OBJECT_STORAGE].includes(machineOf(disk)) || hosts.some((host) => name(host) === name(machineOf(disk)));
 }
 
-/** Add a disk, or put it in the place of `old`. Resolves to a sentence about the result, or "".
- * @param {Disk | undefined} old
+/** Resolves to a sentence about the result, or "".
  * @param {Disk[]} all */
-async function chooseDisk(old, all) {
-  /** @type {{disks: {path: string, device: string, free_bytes: number}[], hosts: string[]}} */
-  const { disks, hosts } = await ask("/api/disks");
-  if (old && !isOnServer(old, hosts)) {
-    return `${old.id} is in the machine ${machineOf(old)}, and this page can use only the disks of its own server. Mount an empty disk on ${
+async function addDisk(all) {
+  const { hosts } = await ask("/api/disks");
+  const elsewhere = all.every((disk) => isOnServer(disk, hosts)) ? ""
+    : " To add a disk to another machine, use that machine's page, or the command vstackfs node add there.";
+  let result = "";
+  await chooseDisk({ title: "Add a disk", verb: "Add", connect: `${elsewhere} Connect a new disk to this server.`.trim(), effect: `New videos use it at once.${elsewhere}`,
+    async use(disk) { result = (await post(`/api/node?action=add&${disk}`)).message; } });
+  return result;
+}
+
+/** Resolves to a sentence about the result, or "".
+ * @param {Disk} old
+ * @param {Disk[]} all */
+async function replaceDisk(old, all) {
+  const { hosts } = await ask("/api/disks");
+  if (!isOnServer(old, hosts)) {
+    return `${old.id} is in the machine ${machineOf(old)}, and this page can use only the disks of its own server. Connect a new disk to ${
       machineOf(old)}, and choose “Replace” on that machine's page. If it has no page, use the command vstackfs node replace there.`;
   }
-  const elsewhere = old || all.every((disk) => isOnServer(disk, hosts)) ? ""
-    : " To add a disk to another machine, use that machine's page, or the command vstackfs node add there.";
-  if (disks.length === 0) return `The server has no mounted, empty disk. Connect one, format it and mount it; then try again.${elsewhere}`;
   // A disk that still works is drained, so that its data never loses redundancy.
-  const drains = old && ["up", "draining"].includes(old.state) && Number(old.fragments) > 0;
-  const node = encodeURIComponent(old?.id ?? "");
-  const choice = make("select", {}, ...disks.map((disk) => new Option(`${bytes(disk.free_bytes)}, ${disk.device}`, disk.path)));
-  const place = make("p", { className: "place" }); // The menu is too narrow for a long path.
-  choice.onchange = () => { place.textContent = `Mounted at ${choice.value}`; };
-  choice.onchange();
+  const drains = ["up", "draining"].includes(old.state) && Number(old.fragments) > 0;
+  const hasOwnSerial = old.serial && all.every((disk) => disk === old || disk.serial !== old.serial);
+  const lead = hasOwnSerial ? `The serial number of ${old.id} is ${old.serial}.` : "";
+  const node = encodeURIComponent(old.id);
   let result = "";
-  await showForm({ title: old ? `Replace ${old.id}` : "Add a disk", verb: old ? "Replace" : "Add", content: [make("label", {}, "Empty disk", choice), place,
-    !old ? `New videos use it at once.${elsewhere}`
-      : drains ? `This disk is added, and the data of ${old.id} moves to the other disks. Leave ${old.id} connected until it is empty.`
-        : `The data of ${old.id} is rebuilt on this disk from the others. If ${old.id} was only unplugged, plug it in again instead.`],
-  async submit() {
-    result ||= (await post(`/api/node?action=${old && !drains ? "replace" : "add"}&node=${node}&disk=${encodeURIComponent(choice.value)}`)).message;
-    if (!drains) return;
-    await post(`/api/drain?node=${node}`);
-    result += `. ${old.id} is being drained; when it is empty, choose “Remove” in its menu.`;
-  } });
+  await chooseDisk({ title: `Replace ${old.id}`, verb: "Replace", lead,
+    connect: old.state === "down" ? `${lead} Keep the old disk until the rebuild has finished, and connect a new one.` : `Leave ${old.id} connected, and connect a new disk.`,
+    effect: drains ? `This disk is added, and the data of ${old.id} moves to the other disks. Leave ${old.id} connected until it is empty.`
+      : `The data of ${old.id} is rebuilt on this disk from the others. Your videos stay available. If ${old.id} was only unplugged, plug it in again instead.`,
+    async use(disk) {
+      result ||= (await post(`/api/node?action=${drains ? "add" : "replace"}&node=${node}&${disk}`)).message;
+      if (!drains) return;
+      await post(`/api/drain?node=${node}`);
+      result += `. ${old.id} is being drained; when it is empty, choose “Remove” in its menu.`;
+    } });
   return result;
 }
 
@@ -98,7 +105,9 @@ export function maintenanceResults(drill, check) {
 export async function runAction(action, node, disks) {
   const query = node ? `node=${encodeURIComponent(node)}` : "";
   let result = "";
-  if (action === "add" || action === "replace") return chooseDisk(disks.find(({ id }) => id === node), disks).catch(messageOf);
+  const disk = disks.find(({ id }) => id === node);
+  if (action === "add") return addDisk(disks).catch(messageOf);
+  if (action === "replace") return disk ? replaceDisk(disk, disks).catch(messageOf) : `${node} is no longer a disk of this library.`;
   if (action === "check") return post("/api/check").then(() => "", messageOf);
   if (action === "trash") {
     location.hash = "#trash";

@@ -2,6 +2,7 @@
 // none works, it says why and offers another player.
 import { externalPanel } from "./external.js";
 import { isAudio } from "./kinds.js";
+import { explainIfLost } from "./lost.js";
 import { offerNext } from "./next.js";
 import { decodePath, encodePath } from "./path.js";
 import { recall, remember, savedPosition, savePosition } from "./position.js";
@@ -152,10 +153,21 @@ export class Playback {
     this.#video.load(); // ends the download
   }
 
-  /** @param {string} reason */
-  #giveUp(reason) {
+  /** No other player can help a file whose data is missing.
+   * @param {string} reason */
+  async #giveUp(reason) {
+    const { signal } = this.#attempt = new AbortController();
+    const lost = await explainIfLost(this.#entry.path);
+    if (signal.aborted) return;
+    this.#external.hidden = lost !== null;
+    if (lost) {
+      this.#note.replaceChildren(...lost);
+      this.#note.hidden = false;
+      return;
+    }
     this.#say(`${reason} Open it in a player such as VLC or mpv.`);
     this.#external.open = true;
+    if (!this.#menus.contains(document.activeElement)) this.#external.querySelector("summary")?.focus();
   }
 
   /** Continue at the current position with the next method.
@@ -170,7 +182,6 @@ export class Playback {
     video.hidden = !method;
     if (!method) {
       this.#giveUp(this.#reason);
-      if (!this.#menus.contains(document.activeElement)) this.#external.querySelector("summary")?.focus();
       return;
     }
     const { signal } = this.#attempt = new AbortController();

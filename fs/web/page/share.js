@@ -13,7 +13,7 @@ export async function shareVideo(path) {
   /** @type {{link: string, until_s: number}[]} */
   const created = [];
   await showForm({ title: `Share “${nameOf(path)}”`, verb: "Create a link",
-    content: [make("label", {}, "The link works for", lifetime), "Anyone with the link can watch and download this video. You can revoke it under “Account”."],
+    content: [make("label", {}, "The link works for", lifetime), "Anyone with the link can watch and download this video. You can revoke it under “Settings”."],
     submit: async () => created.push(await post(`/api/link?path=${encodePath(path)}&valid=${lifetime.value}`)) });
   for (const { link, until_s: until } of created) {
     const field = make("input", { id: "shared", readOnly: true, value: location.origin + link, onfocus: () => field.select(), attributes: { "aria-label": "Link" } });

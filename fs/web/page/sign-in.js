@@ -7,7 +7,7 @@ const button = document.getElementById("go");
 const password = document.getElementById("password");
 
 async function signIn() {
-  const body = JSON.stringify({ name: document.getElementById("name").value.trim(), password: password.value });
+  const body = JSON.stringify({ name: document.getElementById("name").value.trim(), password: password.value, page: true });
   const answer = await fetch("/sign-in", { method: "POST", body });
   if (!answer.ok) throw new Error((await answer.json().catch(() => ({}))).error ?? `The server returned HTTP ${answer.status}.`);
 }

@@ -3,8 +3,9 @@ import { announce, button, byId, iconButton, messageOf, post, showForm } from ".
 import { icon } from "./icons.js";
 import { iconNameOf } from "./kinds.js";
 import { encodePath, folderOf, nameOf, readable } from "./path.js";
+import { restore } from "./restore.js";
 import { ask, bytes, count, make } from "./text.js";
-import { exactPath, openVersion, previewVerb, restorePaths, showVersions } from "./versions.js";
+import { exactPath, openVersion, previewVerb, showVersions } from "./versions.js";
 
 /** @typedef {import("./versions.js").Item} Item */
 /** @typedef {{top: Item, inside: Item[]}} Group */
@@ -30,7 +31,8 @@ const boxes = () => /** @type {HTMLInputElement[]} */ ([...list.querySelectorAll
 /** Put each item into the group of the topmost deleted folder above it.
  * @param {Item[]} items */
 function groupsOf(items) {
-  // A path is restored from its newest entry, so older ones are left out.
+  // A path is shown with its newest entry, and with its newest held one, which may be the last good version.
+  const held = new Map(items.filter((item) => item.hold).map((item) => [exactPath(item), item]));
   const newest = new Map(items.map((item) => [exactPath(item), item]));
   /** @type {Map<Item, Group>} */
   const groups = new Map();
@@ -43,6 +45,8 @@ function groupsOf(items) {
     if (!groups.has(top)) groups.set(top, { top, inside: [] });
     if (top !== item) groups.get(top)?.inside.push(item);
   }
+  for (const [path, item] of held)
+    if (item !== newest.get(path)) groups.set(item, { top: item, inside: [] });
   return [...groups.values()].reverse().sort((a, b) => b.top.time_s - a.top.time_s);
 }
 
@@ -55,10 +59,16 @@ function selected() {
   return groups.filter((group) => !covered.has(group.top));
 }
 
+/** A file comes back in the version that its row shows.
+ * @param {Group} group
+ * @returns {import("./restore.js").Target} */
+const targetOf = ({ top }) => ({ path: exactPath(top), ids: top.type === "directory" || top.id === undefined ? undefined : [top.id, top.id] });
+
 async function restoreSelected() {
   if (isRestoring) return;
   isRestoring = true;
-  announce(await restorePaths(selected().map(({ top }) => exactPath(top))));
+  const heldFirst = selected().sort((a, b) => Number(isHeld(b)) - Number(isHeld(a)));
+  announce(await restore(heldFirst.map(targetOf)));
   await load();
   isRestoring = false;
   byId("content").focus();

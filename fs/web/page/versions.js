@@ -1,4 +1,4 @@
-// Returns a file, a folder or the library to an earlier state, after a preview of the changes, and restores from the trash.
+// Returns a file, a folder or the library to an earlier state, after a preview of the changes.
 import { announce, button, messageOf, moment, post, showForm } from "./forms.js";
 import { isPhoto, isPlayable } from "./kinds.js";
 import { decodePath, encodePath, nameOf, readable } from "./path.js";
@@ -6,9 +6,9 @@ import { play } from "./player.js";
 import { ask, bytes, count, make } from "./text.js";
 import { viewPhotos } from "./viewer.js";
 
-/** @typedef {{path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
+/** @typedef {{id?: number, path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
  *   snapshot?: string}} Item */
-/** @typedef {{path: string, path_hex?: string, action: string, error?: string}} Change */
+/** @typedef {{path: string, path_hex?: string, action: string, error?: string, name_taken?: boolean}} Change */
 
 const PREVIEW_ROWS = 100;
 const TIMES_MAX = 50;
@@ -34,21 +34,6 @@ export function openVersion(item) {
   const entry = { path, name: `${nameOf(path)}, as before ${moment(item.time_s)}`, size: item.size, isVersion: true };
   if (isPhoto(item.path)) viewPhotos([entry], entry);
   else play(entry);
-}
-
-/** Restore these paths from the trash. Resolves to a sentence about the result.
- * @param {string[]} paths */
-export async function restorePaths(paths) {
-  /** @type {Change[]} */
-  const changes = [];
-  for (const path of paths) {
-    const refused = (/** @type {unknown} */ error) => ({ changes: [{ path: readable(path), action: "restore", error: messageOf(error) }] });
-    for (const change of (await post(`/api/restore?path=${encodePath(path)}`).catch(refused)).changes) changes.push(change);
-  }
-  const failed = changes.filter((change) => change.error);
-  if (failed.length) return `${count(failed.length, "item")} could not be restored. ${failed[0].path}: ${failed[0].error}`;
-  if (paths.length > 1) return `Restored ${count(paths.length, "item")}.`;
-  return `Restored “${readable(changes.length === 1 ? exactPath(changes[0]) : paths[0])}”.`;
 }
 
 /** The times just before each change, the newest first.

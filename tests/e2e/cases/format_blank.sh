@@ -100,4 +100,13 @@ refute grep formatted "$WORK/out"
 await "$PATIENCE_S" node_is n9 up
 same "$WORK/video" "$MNT/video"
 same "$WORK/video" "$MNT/second"
+
+echo "== a format that a released version has begun is finished"
+released=("$ROOT"/tests/released/d2145dba/format-*.xz)
+record=/etc/vstack/$(basename "${released[0]}" .xz)
+xz -dc "${released[0]}" >"$record"
+new_disk begun
+dd if="$record" of="$DISKS/begun" skip=28B seek=1048576B bs=4096 count=1 conv=fsync status=none
+add begun
+equal "its file system" "$(blkid -p -o value -s UUID "$(partition_of begun)")" "${record#*format-}"
 vs_umount

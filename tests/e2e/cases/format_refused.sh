@@ -104,7 +104,8 @@ refused 'no disk was changed' "$VSTACKFS" setup --address nas --disk "$DISKS/oth
 equal "sectors of the other disk" "$(changes_of other)" "$untouched"
 
 echo "== a partition, and a mounted disk with files"
-addpart "$device" 1 2048 3000000
+sfdisk --quiet --no-tell-kernel "$device" <<<2048,3000000
+partx --update "$device"
 refused 'not a whole physical disk' "$VSTACKFS" node add "${device}p1" --yes --mount "$MNT"
 mkfs.ext4 -q -d "$WORK/files" "${device}p1"
 mount --mkdir -o ro "${device}p1" /mnt/old

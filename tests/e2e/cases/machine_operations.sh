@@ -78,6 +78,7 @@ dp_machine epsilon
 default_timeouts dp_join epsilon --no-mount
 for id in n5 n6 n8; do await "$PATIENCE_S" node_is_down $id; done
 await "$PATIENCE_S" dp_status_is alpha '[.nodes[] | select(.state == "up")] | length' 6
+equal "the advice" "$(reported dp_on alpha vstackfs status | grep -o 'vstackfs machine replace.*')" 'vstackfs machine replace gamma NEW'
 typed beta "### Replace a machine"
 await "$PATIENCE_S" members_are "ok 1,2,4 n1,n10,n2,n4,n7,n9"
 await "$PATIENCE_S" is_rebuilt

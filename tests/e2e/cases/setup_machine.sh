@@ -69,6 +69,13 @@ nas cat /etc/vstack/{smb,mount}.conf | cmp - "$WORK/edited"
 nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 05:00:00
 equal "findings of doctor" "$(setup_findings)" ''
 
+echo "== the files of a released version are setup's own"
+nas tar -C /etc -xJ <"$ROOT/tests/released/d2145dba/setup.txz"
+nas_setup --mirror-hour 6
+says 'to /mnt/mirror, every day at 06:00'
+refute grep 'kept.*mirror' "$WORK/out"
+nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 06:00:00
+
 echo "== an alert that is not delivered leaves the setup unfinished"
 sed -i 's/secret-topic/another/' "$WORK/url"
 touch "$WORK/fail"
@@ -119,8 +126,7 @@ refute nas grep -r barley /etc/vstack
 exits 1 unlock 'open sesame'
 says 'mirror: .* --adopt' # The library was told to forget this mirror.
 refute nas systemctl is-enabled vstack-mirror@main.timer
-nas vstackfs gc --yes
-nas vstackfs mirror --adopt /mnt/videos /mnt/mirror
+exits 1 nas vstackfs mirror --adopt /mnt/videos /mnt/mirror # No run is complete during the deletion hold.
 reported nas_setup
 nas systemctl is-enabled vstack-mirror@main.timer
 nas_smb videos 'put /case/video Trip/second; get Trip/video /case/back'

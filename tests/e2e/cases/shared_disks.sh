@@ -49,8 +49,9 @@ truncate -s 400M "$D/partitioned.img"
 loop=$(losetup -f --show -P "$D/partitioned.img")
 exec {held}<"$loop"
 losetup -d "$loop" # It is detached when its last user has ended.
+printf ',400000\n,400000\n' | sfdisk --quiet --no-tell-kernel "$loop"
+partx --update "$loop"
 for n in 1 2; do
-    addpart "$loop" $n $((2048 + (n - 1) * 400000)) 400000
     [ -b "${loop}p$n" ] || skip "partitions of loop devices do not appear in this /dev"
     mkfs.ext4 -q "${loop}p$n"
     mkdir "$D/p$n"

@@ -13,11 +13,12 @@ page_pids() { # processes that serve a page of this mount
     local words pid
     for pid in /proc/[0-9]*; do
         mapfile -d '' words 2>/dev/null <"$pid/cmdline" || continue
+        ! grep -qsx vstackfs-helper "$pid/comm" || continue
         if has_word --page "${words[@]}" && has_word "$MNT" "${words[@]}"; then echo "${pid#/proc/}"; fi
     done
 }
 no_page() {
-    [ -z "$(page_pids)" ]
+    ! pgrep -f -- "$MNT.*--page|--page.*$MNT" # nor its helper
 }
 listens() {
     curl -sS --max-time "$PATIENCE_S" -o /dev/null "$url/"

@@ -15,7 +15,7 @@ static void a_folder_that_is_no_mount_is_refused(void **state)
     uint16_t port;
 
     (void)state;
-    assert_int_equal(web_server_start(&config, &port, why), -ENOENT);
+    assert_int_equal(web_server_listen(&config, &port, why), -ENOENT);
     assert_non_null(strstr(why, "not a V-Stack mount"));
 }
 

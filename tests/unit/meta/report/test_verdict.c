@@ -82,6 +82,40 @@ static void check(const struct fixture *x, const char *state, const char *cause,
     assert_string_equal(v.cause, cause);
 }
 
+static void only_a_machine_of_which_nothing_responds_is_to_be_replaced(void **state)
+{
+    static const char list[] =
+        "{\"machines\": [{\"name\": \"beta\", \"replica\": 2}, {\"name\": \"client\"}], "
+        "\"disks\": [{\"id\": \"n2\", \"machine\": \"beta\"}, "
+        "{\"id\": \"n3\", \"machine\": \"beta\"}]}";
+    struct fixture *x = *state;
+    struct vs_json *machines;
+    struct verdict v;
+
+    assert_int_equal(vs_json_parse(list, strlen(list), &machines), 0);
+    cluster(x);
+    x->f.machines = machines;
+    node_set(x, 2, "state", "down");
+    for (unsigned alive = 0; alive < 4; alive++) {
+        node_set(x, 3, "state", (alive & 1) != 0 ? "up" : "down");
+        x->replicas[1].reachable = (alive & 2) != 0;
+        verdict_make(&x->f, NULL, &v);
+        assert_int_equal(strstr(v.advice, "machine replace beta NEW") != NULL, alive == 0);
+        assert_null(strstr(v.advice, "client"));
+    }
+    vs_json_free(machines);
+}
+
+static void a_recovery_gets_the_key_file(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.key_file = "/etc/my key";
+    node_set(x, 1, "state", "readonly");
+    node_set(x, 1, "marked_removed", "true");
+    check(x, "degraded", "node_read_only", "recover --data /data --key-file '/etc/my key'");
+}
+
 static void ok_needs_each_piece_of_evidence(void **state)
 {
     struct fixture *x = *state;
@@ -372,6 +406,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RULE(ok_needs_each_piece_of_evidence),
+        RULE(only_a_machine_of_which_nothing_responds_is_to_be_replaced),
+        RULE(a_recovery_gets_the_key_file),
         RULE(a_cluster_is_lost_by_the_count_of_its_leader_or_else_by_its_parity),
         RULE(a_shared_disk_is_a_fault_if_there_are_enough_disks),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),

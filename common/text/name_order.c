@@ -1,5 +1,5 @@
 /* Compares names. Only the letters a to z have a case here; others match as they are. */
-#include "fs/web/name_order.h"
+#include "common/text/name_order.h"
 #include <string.h>
 
 static int lower(char c)

@@ -1,5 +1,5 @@
 /* How names are sorted and searched. */
-#include "fs/web/name_order.h"
+#include "common/text/name_order.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 /* Detects the encoding of a text with uchardet, and converts it with iconv(3). */
-#include "fs/web/charset.h"
+#include "common/text/charset.h"
 #include "common/base/utf8.h"
 #include <errno.h>
 #include <iconv.h>
@@ -38,6 +38,64 @@ static const char *const supersets[][2] = {
     { "SHIFT_JIS", "CP932" },
     { "EUC-KR", "CP949" },
 };
+
+void charset_load_converters(void)
+{
+    /* What uchardet 0.0.8 reports, and what the tables above put in its place. */
+    static const char *const names[] = { "BIG5",
+                                         "CP737",
+                                         "CP874",
+                                         "CP932",
+                                         "CP949",
+                                         "EUC-JP",
+                                         "EUC-TW",
+                                         "GB18030",
+                                         "IBM852",
+                                         "IBM855",
+                                         "IBM862",
+                                         "IBM865",
+                                         "IBM866",
+                                         "ISO-2022-CN",
+                                         "ISO-2022-JP",
+                                         "ISO-2022-KR",
+                                         "JOHAB",
+                                         "KOI8-R",
+                                         "MAC-CENTRALEUROPE",
+                                         "MAC-CYRILLIC",
+                                         "UHC",
+                                         "UTF-16",
+                                         "UTF-16BE",
+                                         "UTF-16LE",
+                                         "UTF-32",
+                                         "VISCII",
+                                         "ISO-8859-2",
+                                         "ISO-8859-3",
+                                         "ISO-8859-4",
+                                         "ISO-8859-5",
+                                         "ISO-8859-6",
+                                         "ISO-8859-7",
+                                         "ISO-8859-8",
+                                         "ISO-8859-10",
+                                         "ISO-8859-11",
+                                         "ISO-8859-13",
+                                         "ISO-8859-15",
+                                         "ISO-8859-16",
+                                         "WINDOWS-1250",
+                                         "WINDOWS-1251",
+                                         "WINDOWS-1252",
+                                         "WINDOWS-1253",
+                                         "WINDOWS-1254",
+                                         "WINDOWS-1255",
+                                         "WINDOWS-1256",
+                                         "WINDOWS-1257",
+                                         "WINDOWS-1258" };
+    /* A module stays loaded while a converter uses it. */
+    static volatile iconv_t converters[sizeof(names) / sizeof(names[0])];
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (converters[i] == NULL)
+            converters[i] = iconv_open("UTF-8", names[i]);
+}
 
 /* iconv(3) would pass sequences beyond U+10FFFF, which are not UTF-8. */
 static int repair_utf8(const uint8_t *text, size_t len, struct vs_buf *out, size_t bytes_max)

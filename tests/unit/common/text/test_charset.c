@@ -1,5 +1,5 @@
 /* charset: a few lines of dialogue are enough to recognize their encoding. */
-#include "fs/web/charset.h"
+#include "common/text/charset.h"
 #include <errno.h>
 #include <iconv.h>
 #include <setjmp.h>

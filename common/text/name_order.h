@@ -1,6 +1,6 @@
 /* name_order: how people sort and search names of films. Pure. Threads: any. */
-#ifndef VS_FS_WEB_NAME_ORDER_H
-#define VS_FS_WEB_NAME_ORDER_H
+#ifndef VS_COMMON_TEXT_NAME_ORDER_H
+#define VS_COMMON_TEXT_NAME_ORDER_H
 
 #include <stdbool.h>
 
@@ -9,7 +9,7 @@
 int name_order(const char *a, const char *b);
 
 /* Say whether `name` has each word of `words` in it, in any order. Fold both first
- * (fs/web/name_fold.h). */
+ * (common/text/name_fold.h). */
 bool name_has_words(const char *name, const char *words);
 
 #endif

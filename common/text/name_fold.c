@@ -1,5 +1,5 @@
 /* name_fold: folds one character at a time. Marks are removed, so their order does not matter. */
-#include "fs/web/name_fold.h"
+#include "common/text/name_fold.h"
 #include <string.h>
 #include <utf8proc.h>
 

@@ -1,8 +1,8 @@
 /* name_fold: the form in which names are searched and sorted; the wrapper of utf8proc.
  *
  * Threads: any. */
-#ifndef VS_FS_WEB_NAME_FOLD_H
-#define VS_FS_WEB_NAME_FOLD_H
+#ifndef VS_COMMON_TEXT_NAME_FOLD_H
+#define VS_COMMON_TEXT_NAME_FOLD_H
 
 #define NAME_FOLD_BYTES 1024 /* a longer result is truncated */
 

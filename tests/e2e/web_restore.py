@@ -1,0 +1,83 @@
+#!/usr/bin/env python3
+"""The steps of tests/e2e/cases/web_restore.sh.
+
+    web_restore.py URL STEP...
+"""
+
+import os
+import pathlib
+import sys
+
+from browser import Browser
+from web_check import check, check_readable
+from web_forms import ESCAPE, confirm, form_opens, press, select, shows
+
+URL, MNT = sys.argv[1], pathlib.Path(os.environ["MNT"])
+
+
+def answer(b, title, choice):
+    form_opens(b, title)
+    check_readable(b, "restore")
+    b.click(f'dialog.form [value="{choice}"]')
+    confirm(b)
+
+
+def restore(b, *paths):
+    b.wait("return document.querySelector('#trash-selection').hidden")
+    select(b, *paths)
+    press(b, "#restore")
+
+
+def overwritten(b):
+    b.open(f"{URL}#trash")
+    restore(b, "Family/v1.mp4")
+    form_opens(b, "“Family/v1.mp4” exists")
+    b.keys(ESCAPE)
+    shows(b, "#notice", "Nothing was restored.")
+    check("the question has changed the folder", "", len(os.listdir(MNT / "Family")) == 3)
+    restore(b, "Family/v1.mp4")
+    answer(b, "exists", "keep")
+    shows(b, "#notice", "Both versions were kept; the restored one is “Family/v1 (2).mp4”.")
+    restore(b, "Family/v2.mp4", "Family/v3.mp4")
+    answer(b, "2 of these files exist", "replace")
+    shows(b, "#notice", "Restored 2 items. This replaced 2 files.")
+
+
+def undo(b):
+    """What was deleted before or afterwards stays deleted, and a name that was taken meanwhile is asked about."""
+    trip = MNT / "Trip"
+    trip.mkdir()
+    for name in ("earlier", "a", "b"):
+        (trip / name).write_text("first")
+    (trip / "earlier").unlink()
+    press(b, "#go-library")
+    select(b, "Trip")
+    press(b, "#delete")
+    shows(b, "dialog.form", "This deletes 2 files")
+    confirm(b)
+    trip.mkdir()
+    for name in ("later", "a", "b"):
+        (trip / name).write_text("second")
+    for name in ("later", "a"):
+        (trip / name).unlink()
+    press(b, "#undo-last")
+    answer(b, "“Trip/b” exists", "keep")
+    shows(b, "#notice", "Restored “Trip”.")
+    files = {path.name: path.read_text() for path in trip.iterdir()}
+    check("the folder", files, files == {"a": "first", "b": "second", "b (2)": "first"})
+
+
+def lost(b):
+    b.open(f"{URL}#play=Family/v2.mp4")
+    shows(b, "#playback", "too many of the disks that hold it are missing")
+    text = b.run("return document.querySelector('#player').innerText")
+    check("other advice", text, "player" not in text and "error" not in text)
+    check_readable(b, "lost")
+    press(b, "#playback .trouble a")
+    shows(b, ".problem", f"The mirror in {os.environ['WORK']}/mirror has the library as of")
+    b.wait("return !document.querySelector('#player').open")
+
+
+with Browser(1280, 900) as browser:
+    for step in sys.argv[2:]:
+        {"overwritten": overwritten, "undo": undo, "lost": lost}[step](browser)

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""The steps of tests/e2e/cases/web_settings.sh.
+
+    web_settings.py URL
+"""
+
+import os
+import pathlib
+import sys
+
+from browser import Browser
+from web_check import check, check_readable
+from web_forms import ENTER, ESCAPE, TAB, confirm, form_closes, form_opens, give_password, press, screen, shows
+
+WORK, DISKS = (pathlib.Path(os.environ[name]) for name in ("WORK", "DISKS"))
+SUBMIT = "dialog.form [type=submit]"
+
+
+def look(b, name):
+    for width in (390, 1366):
+        screen(b, width, 768)
+        check_readable(b, f"{name}-{width}")
+        if os.environ.get("SHOTS"):
+            b.screenshot(f"{os.environ['SHOTS']}/{name}-{width}.png")
+
+
+def make_blank(disk):
+    with open(DISKS / disk, "r+b", buffering=0) as device:
+        device.write(b"\0")
+        os.fsync(device.fileno())
+
+
+def refusals(b):
+    """The helper does not rely on the dialog."""
+    devices = b.run("return fetch('/api/devices').then((r) => r.json())")["devices"]
+    check("the refused disks", devices, len(devices) == 4 and "Holidays" in str(devices))
+    used = next(device for device in devices if "Holidays" in device["refusal"])
+    for query, text in ((f"sequence={used['sequence']}&serial={used['serial']}", "not blank"),
+                        (f"sequence={used['sequence']}&serial=another", "disconnected"),
+                        (f"disk={os.readlink(DISKS / 'used')}", "Choose one")):
+        error = b.run("return fetch(arguments[0], {method: 'POST'}).then((r) => r.text())",
+                      f"/api/node?action=replace&node=n3&{query}")
+        check(query, error, text in error)
+
+
+def replace(b):
+    press(b, '.problem [data-action="replace"]')
+    shows(b, "dialog.form", "It will appear here.")
+    shows(b, ".choices", 'Not blank: ext4, "Holidays".')
+    check("a button without a disk", "", b.run("return document.querySelector(arguments[0]).hidden", SUBMIT))
+    look(b, "replace-none")
+    make_blank("new")
+    shows(b, SUBMIT, "Format and replace")
+    look(b, "replace")
+    b.click(SUBMIT)
+    shows(b, "#notice", "n3 is now empty")
+    b.wait("return document.querySelector('.verdict').dataset.state === 'ok'")
+
+
+def mirror(b):
+    make_blank("backup")
+    press(b, "#go-settings")
+    press(b, "#mirror-disk")
+    press(b, SUBMIT)
+    b.wait("return document.activeElement.id === 'confirm-password'")
+    b.keys(ESCAPE)
+    shows(b, "dialog.form .error", "needs your password")
+    press(b, SUBMIT)
+    give_password(b)
+    form_closes(b)
+    shows(b, "#settings", "Last complete run")
+    press(b, "#mirror-hour")
+    form_opens(b, "Change the schedule")
+    b.click('dialog.form [value="5"]')
+    confirm(b)
+    shows(b, "#settings", "Every day at 05:00")
+    press(b, "#mirror-run")
+    shows(b, "#notice", "The mirror has started.")
+
+
+def alerts(b):
+    check("the secret is shown", "", "secret" not in b.run("return fetch('/api/settings').then((r) => r.text())"))
+    (WORK / "fail").touch()
+    press(b, "#alert-address")
+    form_opens(b, "Change the alert address")
+    b.keys((WORK / "url").read_text().strip().replace("secret-topic", "another") + ENTER)
+    shows(b, "dialog.form .error", "nothing was changed")
+    (WORK / "fail").unlink()
+    confirm(b)
+    press(b, "#alert-test")
+    shows(b, "#notice", "A test was sent.")
+    look(b, "settings")
+
+
+with Browser(1366, 768, arguments=("--ignore-certificate-errors",)) as browser:
+    browser.open(f"{sys.argv[1]}#storage")
+    browser.wait("return document.activeElement.id === 'name'")
+    browser.keys("anna" + TAB + "correct horse" + ENTER)
+    shows(browser, ".problem", "Disk n3 is down")
+    for step in (refusals, replace, mirror, alerts):
+        step(browser)
