@@ -299,23 +299,24 @@ int users_load_sibling(const char *path, const char *suffix, struct text_file_st
     return *text != NULL ? 1 : r;
 }
 
-int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *change, void *arg)
+int users_edit_sibling(const char *users_file, const char *suffix, users_edit_fn *change, void *arg)
 {
-    VS_AUTO_FD int folder = own_files_lock(path);
+    VS_AUTO_FD int folder = own_files_lock(users_file);
     VS_AUTO_FREE char *text = NULL;
     VS_AUTO_FREE char *changed = NULL;
-    char name[USERS_PATH_BYTES + 16];
+    char sibling_path[USERS_PATH_BYTES + 16];
     struct text_file_stamp seen;
     struct stat owner;
-    int r = folder < 0 ? folder : text_file_stat(path, &owner);
+    int r = folder < 0 ? folder : text_file_stat(users_file, &owner);
 
     if (r == 0)
-        r = users_load_sibling(path, suffix, &seen, &text);
+        r = users_load_sibling(users_file, suffix, &seen, &text);
     changed = r == 1 ? change(text, arg) : NULL;
     if (changed == NULL)
         return r < 0 ? r : 0;
-    snprintf(name, sizeof(name), "%s%s", path, suffix);
-    return strlen(changed) > SIBLING_BYTES_MAX ? -EFBIG : own_files_save(path, name, changed);
+    snprintf(sibling_path, sizeof(sibling_path), "%s%s", users_file, suffix);
+    return strlen(changed) > SIBLING_BYTES_MAX ? -EFBIG
+                                               : own_files_save(users_file, sibling_path, changed);
 }
 
 /* ---- users ---- */

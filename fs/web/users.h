@@ -66,7 +66,8 @@ int users_change(const char *path, char why[VS_WHY_BYTES], users_change_fn *chan
  * its text ("" if it is missing), and returns the new one on the heap, or NULL to keep it. The file
  * gets the owner of the users file and the mode 0600. */
 typedef char *users_edit_fn(const char *text, void *arg);
-int users_edit_sibling(const char *path, const char *suffix, users_edit_fn *change, void *arg);
+int users_edit_sibling(const char *users_file, const char *suffix, users_edit_fn *change,
+                       void *arg);
 /* Load such a file into *text, unless it still has the stamp *seen. Returns 1 if it was loaded, 0
  * if not, or an error; then *text is NULL. */
 int users_load_sibling(const char *path, const char *suffix, struct text_file_stamp *seen,

@@ -21,7 +21,7 @@
     F(heif_image_get_plane)
 
 static struct {
-#define HEIF_FIELD(name) typeof(name) *name;
+#define HEIF_FIELD(name) typeof(name) *(name);
     HEIF_FUNCTIONS(HEIF_FIELD)
 } lib;
 

@@ -14,8 +14,9 @@ dialog() {
 }
 
 # is_documented COMMAND: the quick start shows the last dialog, apart from the receiver of alerts and the certificate.
+# Only Debian 13 knows the port of the system disk, which widens that column.
 is_documented() {
-    local same='s/ *$//; s/([0-9A-F]{2}:){15}[0-9A-F]{2}/FINGERPRINT/; s|http://127.0.0.1:[0-9]{5}|https://ntfy.example.org|'
+    local same='s/VIRTIO//; s/ +/ /g; s/ $//; s/([0-9A-F]{2}:){15}[0-9A-F]{2}/FINGERPRINT/; s|http://127.0.0.1:[0-9]{5}|https://ntfy.example.org|'
     diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog)
 }
 
@@ -113,7 +114,7 @@ boot_3() {
     page /sign-in -d "{\"name\": \"anna\", \"password\": \"$PASSWORD\"}"
     page /file?path=wedding.mkv | cmp - wedding.mkv
     prints '"EXAMPLE-A7"[^}]*"blank":true' page /api/devices
-    prints '"serial":"EXAMPLE-B1"' page /api/settings
+    prints '"model":"Example USB"' page /api/settings
     refute journalctl -b -u vstackfs --grep 'no Landlock'
 
     say "a disk with an unreadable sector is refused"

@@ -16,7 +16,7 @@ static unsigned unfinished_nodes(const struct standalone *s)
 
 static unsigned offer_of(const struct standalone *s)
 {
-    return FOR_LIBRARY | FOR_MIRROR | unfinished_nodes(s);
+    return FOR_LIBRARY | DISK_OFFER(DISK_MIRROR) | unfinished_nodes(s);
 }
 
 /* Repeat the question until its answer is valid. Returns the number of disks. */

@@ -53,7 +53,7 @@ echo "== starting over as the guide says, with a trial on the system disk, which
 nas sh -ec 'systemctl disable --now vstackfs; umount /mnt/old* /mnt/disk*; : >/etc/fstab; sed -i /vstack/d /etc/samba/smb.conf
     mv /etc/vstack /var/lib/vstack-units /root
     vstackfs /mnt/videos; cp /case/video /mnt/videos'
-for name in old{1..4} new{1,2}; do remove_disk $name; done
+for name in old{1..4} new{1,2}; do remove_disk "$name"; done
 for name in a b c; do new_disk $name 1G; done
 nas sh -c 'rm /dev/loop*'
 nas_plug_disks

@@ -101,7 +101,7 @@ equal library "$(nas_status '"\(.nodes | length) \(.mirrors | length)"')" '6 1'
 nas_setup --mirror none
 refute nas systemctl is-enabled vstack-mirror@main.timer
 equal mirrors "$(nas_status '.mirrors | length')" 0
-for mirror in /mnt/mirror{,2}; do nas cmp /case/video $mirror/Trip/video; done
+for mirror in /mnt/mirror{,2}; do nas cmp /case/video "$mirror/Trip/video"; done
 equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
 
 echo "== a new system disk gets the library back, and no second one"
