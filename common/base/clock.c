@@ -30,3 +30,8 @@ const struct vs_clock vs_clock_system = {
     .now_ns = system_now_ns,
     .real_ns = system_real_ns,
 };
+
+int64_t vs_uptime_s(void)
+{
+    return clock_read(CLOCK_MONOTONIC_COARSE) / VS_NS_PER_S;
+}

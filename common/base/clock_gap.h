@@ -1,9 +1,8 @@
-/* clock_gap: keeps a wall clock that has jumped ahead from expiring anything.
+/* clock_gap: recognises a wall clock that has jumped far ahead and returned, so that the times
+ * which it has left behind can be corrected.
  *
- * A board without a battery may boot in any year. Whoever deletes by age observes the clock here,
- * and stores the state. A long gap between two observations is either a real pause or a wrong
- * clock, so it does not count towards any age until the retention has passed once more. Everything
- * that is older than the gap has then had its full retention in either case.
+ * In cluster format 9 it also guards the expiry, as common/base/clock_witness.h does later: a long
+ * gap between two observations does not count towards any age until the retention has passed again.
  *
  * Times are seconds since 1970. Pure. */
 #ifndef VS_COMMON_BASE_CLOCK_GAP_H

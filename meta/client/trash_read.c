@@ -58,19 +58,36 @@ int trash_clock_read(struct meta_client *meta, struct trash_clock *ret)
     return r == -ENODATA ? 0 : r;
 }
 
-int trash_held_in_read(struct meta_client *meta, char ret[TRASH_PATH_BYTES_MAX + 1])
+static int record_read(struct meta_client *meta, const char *name, enum ns_table table, void *ret)
 {
-    struct trash_held_in held = { .path = "" };
     struct vs_buf bytes;
-    int r = trash_read(meta, TRASH_READ_HELD_IN, &bytes);
+    int r = trash_read(meta, name, &bytes);
 
-    ret[0] = '\0';
-    if (r == 0 && bytes.len > 0)
-        r = ns_record_decode(NS_T_TRASH_HELD_IN, bytes.data, bytes.len, &held);
     if (r == 0)
-        snprintf(ret, TRASH_PATH_BYTES_MAX + 1, "%.*s", (int)held.path_len, held.path);
+        r = bytes.len > 0 ? ns_record_decode(table, bytes.data, bytes.len, ret) : -ENODATA;
     vs_buf_close(&bytes);
-    return r == -ENODATA ? 0 : r;
+    return r;
+}
+
+int trash_witness_read(struct meta_client *meta, struct clock_witness *ret)
+{
+    return record_read(meta, TRASH_READ_WITNESS, NS_T_TRASH_WITNESS, ret);
+}
+
+int trash_age_read(struct meta_client *meta, uint64_t ino, struct trash_age *ret)
+{
+    struct meta_req q = { .op = META_GETATTR, .ino = ino };
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    int r;
+
+    snprintf(name, sizeof(name), TRASH_READ_AGE "%" PRIu64, ino);
+    r = record_read(meta, name, NS_T_TRASH_AGE, ret);
+    if (r != -ENODATA)
+        return r;
+    r = meta_call(meta, &q);
+    if (r == 0)
+        *ret = trash_age_of_new(&q.attr);
+    return r;
 }
 
 bool trash_is_archive(struct meta_client *meta, uint64_t dir)

@@ -5,6 +5,7 @@
 #define VS_META_CLIENT_TRASH_READ_H
 
 #include "meta/client/client.h"
+#include "meta/model/trash_age.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/model/trash_xattrs.h"
@@ -13,12 +14,13 @@
 int trash_state_read(struct meta_client *meta, struct trash_state *ret);
 /* The result is zeroed before cluster format 5. */
 int trash_library_read(struct meta_client *meta, struct trash_library *ret);
-/* The next three give zeros, "" and false before cluster format 9. */
+/* The next two give zeros and false before cluster format 9. */
 int trash_clock_read(struct meta_client *meta, struct trash_clock *ret);
-/* Get the path of struct trash_held_in, with a NUL. It is valid only during a hold. */
-int trash_held_in_read(struct meta_client *meta, char ret[TRASH_PATH_BYTES_MAX + 1]);
 /* Whether the directory is known to be an archive. */
 bool trash_is_archive(struct meta_client *meta, uint64_t dir);
+/* -ENODATA: no mount has reported its running time in cluster format 10. */
+int trash_witness_read(struct meta_client *meta, struct clock_witness *ret);
+int trash_age_read(struct meta_client *meta, uint64_t ino, struct trash_age *ret);
 /* Read the page of a list (TRASH_READ_*) that begins after this number. It is empty at the end. The
  * caller closes `ret`, also after an error. */
 int trash_page_read(struct meta_client *meta, const char *list, uint64_t after, struct vs_buf *ret);

@@ -106,6 +106,11 @@ static void avoid_format_9(struct ns_entry *e)
         e->flags &= NS_SWAP_CONTINUES | NS_SWAP_REPACK;
 }
 
+static bool needs_format_10(const struct ns_entry *e)
+{
+    return e->kind == NS_E_TRASH && e->flags >= TRASH_OP_EXPECT;
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -122,6 +127,7 @@ static const struct format_row {
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
+    [10] = { "1.1.0+00000000", needs_format_10, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

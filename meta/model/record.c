@@ -7,6 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/codec.h"
 #include "common/base/err.h"
+#include "meta/model/trash_age.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/model/views.h"
@@ -328,6 +329,8 @@ static const struct record_kind {
     [NS_T_TRASH_RETAINED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_CLOCK] = { trash_clock_fields, sizeof(struct trash_clock) },
     [NS_T_TRASH_HELD_IN] = { trash_held_in_fields, sizeof(struct trash_held_in) },
+    [NS_T_TRASH_AGE] = { trash_age_fields, sizeof(struct trash_age) },
+    [NS_T_TRASH_WITNESS] = { trash_witness_fields, sizeof(struct clock_witness) },
 };
 
 static const struct record_kind *kind_of(unsigned table)

@@ -90,6 +90,9 @@ enum ns_table {
     NS_T_TRASH_RETAINED = 'o',
     NS_T_TRASH_CLOCK = 'p',
     NS_T_TRASH_HELD_IN = 'q',
+    /* meta/model/trash_age.h describes these */
+    NS_T_TRASH_AGE = 'r',
+    NS_T_TRASH_WITNESS = 's',
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

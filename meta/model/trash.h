@@ -47,6 +47,8 @@ enum trash_op {
     TRASH_OP_REOPEN = 14,
     TRASH_OP_DISCARD = 15, /* from here on: cluster format 9 */
     TRASH_OP_REDATE = 16,
+    TRASH_OP_EXPECT = 17, /* from here on: cluster format 10 */
+    TRASH_OP_END_MASS = 18,
 };
 
 enum trash_kind {

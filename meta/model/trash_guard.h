@@ -6,7 +6,7 @@
  *                has; `n 0` shows that the table also has the directories from earlier formats
  *   o seq        the time from which the retention of this record counts, if that is not its own
  *   p            struct trash_clock
- *   q            struct trash_held_in
+ *   q            struct trash_held_in, which only mounts of version 1.1 read
  *
  * Pure. */
 #ifndef VS_META_MODEL_TRASH_GUARD_H

@@ -43,6 +43,16 @@ struct ns_entry trash_op_release_mass(void)
     return with_count(TRASH_OP_RELEASE, 0);
 }
 
+struct ns_entry trash_op_end_mass(uint64_t held_files)
+{
+    return with_count(TRASH_OP_END_MASS, held_files);
+}
+
+struct ns_entry trash_op_expect(uint64_t ino)
+{
+    return (struct ns_entry){ .kind = NS_E_TRASH, .flags = TRASH_OP_EXPECT, .ino = ino };
+}
+
 struct ns_entry trash_op_judge(uint64_t ino, uint64_t version, uint64_t whole_bytes)
 {
     struct ns_entry e = with_count(TRASH_OP_JUDGE, whole_bytes);
@@ -59,9 +69,12 @@ struct ns_entry trash_op_redate(bool is_confirmed)
 
 /* ---- purging ---- */
 
-struct ns_entry trash_op_expire(void)
+struct ns_entry trash_op_expire(int64_t running_s, int64_t history_s)
 {
-    return with_count(TRASH_OP_EXPIRE, 0);
+    struct ns_entry e = with_count(TRASH_OP_EXPIRE, (uint64_t)running_s);
+
+    e.base_version = (uint64_t)history_s;
+    return e;
 }
 
 struct ns_entry trash_op_empty(uint64_t before_seq)

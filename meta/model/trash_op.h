@@ -19,6 +19,11 @@ uint64_t trash_archives_of(const struct ns_answer *a);
 struct ns_entry trash_op_release(uint64_t seq);
 /* End the holds after mass changes. Repeat it while trash_has_more(). */
 struct ns_entry trash_op_release_mass(void);
+/* Stop holding further changes after a mass change; what is held stays so. -ESTALE unless the trash
+ * holds so many files. */
+struct ns_entry trash_op_end_mass(uint64_t held_files);
+/* The loss of this file or version raises no alarm. */
+struct ns_entry trash_op_expect(uint64_t ino);
 /* Judge the replacement of a video. By its container it has `whole_bytes`; 0: unknown. */
 struct ns_entry trash_op_judge(uint64_t ino, uint64_t version, uint64_t whole_bytes);
 /* Correct the times that a clock which was ahead has left in the log. With `is_confirmed` the user
@@ -27,7 +32,10 @@ struct ns_entry trash_op_redate(bool is_confirmed);
 
 /* ---- purging: these never purge what is held, and are repeated while trash_has_more() ---- */
 
-struct ns_entry trash_op_expire(void);
+/* `running_s` is that of struct clock_reading. While files are held, all records from the time
+ * `history_s` on stay, for an undo; 0 means from the first hold on. Older cluster formats ignore
+ * both. */
+struct ns_entry trash_op_expire(int64_t running_s, int64_t history_s);
 struct ns_entry trash_op_empty(uint64_t before_seq);
 /* Free so many bytes in chunks, the oldest first. */
 struct ns_entry trash_op_yield(uint64_t bytes);

@@ -13,6 +13,9 @@
 #define TRASH_READ_HELD_IN "held-in"
 /* Followed by the decimal number of a directory: it exists if that is in the table `n`. */
 #define TRASH_READ_ARCHIVE "archive."
+/* The encoded records of meta/model/trash_age.h. The second is followed by a decimal inode. */
+#define TRASH_READ_WITNESS "witness"
+#define TRASH_READ_AGE     "age."
 
 /* These lists take a decimal number, after which the page begins. */
 #define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */

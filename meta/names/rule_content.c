@@ -426,7 +426,8 @@ int ns_inode_delete(struct ns_tx *tx, uint64_t ino, bool releases)
     const enum ns_table tables[] = {
         NS_T_INODE,           NS_T_CONTENT,        NS_T_ORPHAN,          NS_T_VIEWS,
         NS_T_WRITER,          NS_T_TRASH_INODE,    NS_T_TRASH_PENDING,   NS_T_TRASH_SUBTREE,
-        NS_T_TRASH_SUCCESSOR, NS_T_TRASH_REOPENED, NS_T_TRASH_PROTECTED, NS_T_TRASH_ARCHIVE
+        NS_T_TRASH_SUCCESSOR, NS_T_TRASH_REOPENED, NS_T_TRASH_PROTECTED, NS_T_TRASH_ARCHIVE,
+        NS_T_TRASH_AGE
     };
     int r = releases ? forget_release(tx, ino) : 0;
 

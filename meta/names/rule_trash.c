@@ -11,6 +11,7 @@
 #include "common/base/mutant.h"
 #include "meta/model/name.h"
 #include "meta/names/trash.h"
+#include "meta/names/trash_age.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -72,6 +73,7 @@ static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, cons
     t.flags &= (uint8_t)~TRASH_F_MASS;
     ns_trash_put(m->tx, m->s, &was, &t);
     ns_trash_retain_from_now(m->tx, t.seq);
+    (void)ns_age_expect(m->tx, trash_kept_ino(&t));
     ns_trash_release_subtree(m->tx, t.seq);
     return ++m->count == PURGE_SCAN_MAX;
 }
@@ -104,6 +106,8 @@ static void release_record(struct ns_tx *tx, struct trash_state *s, const struct
     t.flags &= (uint8_t) ~(TRASH_F_PENDING | TRASH_F_MASS | TRASH_F_POLICY);
     ns_trash_put(tx, s, was, &t);
     ns_trash_retain_from_now(tx, t.seq);
+    if (trash_is_item(&t))
+        (void)ns_age_expect(tx, trash_kept_ino(&t));
     if ((was->flags & TRASH_F_MASS) != 0)
         ns_trash_release_subtree(tx, t.seq);
     if (t.kind == TRASH_REMOVED && trash_is_item(&t) && ns_tx_inode(tx, t.ino, &i) == 0)
@@ -128,6 +132,24 @@ static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answ
     ns_trash_store(tx, &s);
     vs_buf_close(&texts);
     return r;
+}
+
+static int op_expect(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    (void)a;
+    return ns_age_expect(tx, e->ino);
+}
+
+static int op_end_mass(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    struct trash_state s;
+
+    (void)a;
+    if (!ns_trash_load(tx, &s) || s.hold_from != TRASH_FROM_MASS || s.held_files != e->count)
+        return -ESTALE;
+    s.hold_from = TRASH_FROM_POLICY;
+    ns_trash_store(tx, &s);
+    return 0;
 }
 
 static int op_judge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
@@ -159,7 +181,7 @@ struct purge {
     struct ns_tx *tx;
     const struct ns_entry *e;
     struct trash_state s;
-    struct trash_clock clock;
+    struct clock_reading proven; /* of an expiry */
     uint64_t *cursor;
     bool is_cursor_fixed; /* a record was passed that must be examined again */
     bool has_more;
@@ -172,7 +194,36 @@ static bool is_yield(const struct ns_entry *e)
     return e->flags == TRASH_OP_YIELD || e->flags == TRASH_OP_YIELD_SMALL;
 }
 
-/* While anything is held, the records that lead back to its old path are kept as well. */
+static bool is_name_of_held_file(const struct purge *p, const struct trash_record *t)
+{
+    const uint64_t seq = ns_trash_inode(p->tx, t->ino).removed_seq;
+    struct vs_buf texts = { 0 };
+    struct trash_record removal;
+    const bool is_held = seq != 0 && ns_trash_get(p->tx, seq, &texts, &removal) == 0 &&
+                         trash_hold_of(&p->s, &removal) != TRASH_HOLD_NONE;
+
+    vs_buf_close(&texts);
+    return is_held;
+}
+
+/* An undo after an alarm needs all later records. A hold without one may last for years, so it
+ * keeps only those that lead back to its old paths. */
+static bool is_needed_by_hold(const struct purge *p, const struct trash_record *t)
+{
+    const bool names_history =
+        ns_trash_has_ages(p->tx) && p->e->flags == TRASH_OP_EXPIRE && p->e->base_version != 0;
+    const bool follows_hold = !ns_time_before(t->time, p->s.hold_time);
+    const bool loses_name = t->kind == TRASH_REMOVED || t->kind == TRASH_RENAMED;
+
+    if (p->s.held_files == 0 || trash_is_item(t))
+        return false;
+    if (!names_history)
+        return follows_hold;
+    if (t->time.s >= (int64_t)p->e->base_version)
+        return true;
+    return follows_hold && loses_name && (S_ISDIR(t->mode) || is_name_of_held_file(p, t));
+}
+
 static bool purge_skips(const struct purge *p, const struct trash_record *t)
 {
     if (trash_hold_of(&p->s, t) != TRASH_HOLD_NONE)
@@ -184,7 +235,7 @@ static bool purge_skips(const struct purge *p, const struct trash_record *t)
     if (p->e->flags == TRASH_OP_YIELD)
         return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
                (t->kind == TRASH_REWRITTEN && t->size <= NS_INLINE_BYTES_MAX);
-    return p->s.held_files > 0 && !trash_is_item(t) && !ns_time_before(t->time, p->s.hold_time);
+    return is_needed_by_hold(p, t);
 }
 
 static bool purge_is_done(const struct purge *p, const struct trash_record *t)
@@ -193,7 +244,7 @@ static bool purge_is_done(const struct purge *p, const struct trash_record *t)
         return p->bytes >= p->e->count;
     if (p->e->flags == TRASH_OP_EMPTY)
         return t->seq >= p->e->count;
-    return !ns_trash_has_expired(p->tx, &p->s, &p->clock, t);
+    return !ns_trash_has_expired(p->tx, &p->s, p->proven, t);
 }
 
 /* A record that yields stays without its content, and so does one that expires during a hold, so
@@ -254,6 +305,7 @@ static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all), from;
     struct purge p = { .tx = tx, .e = e };
     uint64_t small_from = e->base_version;
+    struct trash_clock clock;
     int r;
 
     if (!ns_trash_load(tx, &p.s))
@@ -261,7 +313,9 @@ static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
     if (e->flags == TRASH_OP_YIELD_SMALL)
         p.cursor = &small_from;
-    p.clock = ns_trash_clock(tx, &p.s);
+    clock = ns_trash_clock(tx, &p.s);
+    if (e->flags == TRASH_OP_EXPIRE)
+        p.proven = ns_trash_proven_time(tx, &p.s, &clock, e->count);
     if (ns_trash_has_subtrees(tx))
         (void)ns_trash_library(tx, &p.s);
     from = ns_key_u64(NS_T_TRASH_LOG, *p.cursor);
@@ -302,6 +356,7 @@ static int relink(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode *i
         i->attr.flags |= NS_F_MEDIA_DUE;
         ns_tx_put(tx, &due, NULL, 0);
     }
+    ns_age_restored(tx, i);
     ns_tx_count(tx, i, 1);
     return ns_tx_add_name(tx, e->parent, e->name, e->name_len, i);
 }
@@ -484,6 +539,8 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_REOPEN] = op_reopen,
         [TRASH_OP_DISCARD] = op_unlink_or_move,
         [TRASH_OP_REDATE] = op_redate,
+        [TRASH_OP_EXPECT] = op_expect,
+        [TRASH_OP_END_MASS] = op_end_mass,
     };
     struct trash_state s;
 
@@ -492,6 +549,8 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         (e->flags >= TRASH_OP_YIELD_SMALL && !ns_trash_has_subtrees(tx)))
         return -EINVAL;
     if (e->flags >= TRASH_OP_DISCARD && !ns_trash_has_guard(tx))
+        return -EINVAL;
+    if (e->flags >= TRASH_OP_EXPECT && !ns_trash_has_ages(tx))
         return -EINVAL;
     /* Without the trash, what these two remove could not be restored. */
     if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&

@@ -9,6 +9,7 @@
 #define VS_META_NAMES_TRASH_H
 
 #include "meta/client/req.h"
+#include "meta/model/trash_age.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/names/tx.h"
@@ -37,6 +38,12 @@ static inline bool ns_trash_has_subtrees(const struct ns_tx *tx)
 static inline bool ns_trash_has_guard(const struct ns_tx *tx)
 {
     return tx->rules + 1u >= TRASH_GUARD_FORMAT;
+}
+
+/* The same for cluster format 10. */
+static inline bool ns_trash_has_ages(const struct ns_tx *tx)
+{
+    return tx->rules + 1u >= TRASH_AGE_FORMAT;
 }
 
 /* ---- places: meta/names/trash_place.c ---- */
@@ -72,8 +79,12 @@ bool ns_trash_find_in_archives(struct ns_tx *tx, uint64_t ino, struct ns_item *r
 struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s);
 /* Let the retention of this record begin now. */
 void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq);
+/* Observe the running time of an expiry. Returns the time by which it measures ages, and as the
+ * serial the first record that is too new to expire. */
+struct clock_reading ns_trash_proven_time(struct ns_tx *tx, const struct trash_state *s,
+                                          const struct trash_clock *clock, uint64_t running_s);
 bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
-                          const struct trash_clock *clock, const struct trash_record *t);
+                          struct clock_reading proven, const struct trash_record *t);
 /* Apply TRASH_OP_REDATE. True: there may be more to do. */
 bool ns_trash_redate(struct ns_tx *tx, struct trash_state *s, bool is_confirmed);
 
@@ -104,6 +115,10 @@ void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_
                        uint64_t successor, bool continues, struct trash_record *t);
 /* Judge the inode if it has replaced a video. By its container it has `whole_bytes`; 0: unknown. */
 void ns_trash_judge(struct ns_tx *tx, const struct ns_inode *i, uint64_t whole_bytes);
+/* Whether the loss that `t` records can look like damage. An undo is meant to take recent work
+ * back. */
+bool ns_trash_may_be_damage(const struct ns_tx *tx, const struct ns_inode *i,
+                            const struct trash_record *t);
 /* Hold all records from `seq` on, or end that hold with 0. */
 void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
 

@@ -1,6 +1,6 @@
 /* Decides when a record of the trash has expired, also under a wrong clock.
  *
- * A clock that has jumped ahead expires nothing (common/base/clock_gap.h). When it returns, the
+ * A clock that has jumped ahead expires nothing (common/base/clock_witness.h). When it returns, the
  * records that it has dated get the last right time, and their full retention. While a clock is
  * behind, new records get the newest time of the log. */
 #include "meta/names/trash.h"
@@ -50,17 +50,38 @@ void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq)
         ns_tx_store(tx, &key, &from_s);
 }
 
+struct clock_reading ns_trash_proven_time(struct ns_tx *tx, const struct trash_state *s,
+                                          const struct trash_clock *clock, uint64_t running_s)
+{
+    const int64_t retention_s = (int64_t)s->days * TRASH_DAY_S;
+    const int64_t format_9_s = clock_gap_proven_s(&clock->gap, tx->now.s, retention_s);
+    const struct clock_reading now = { tx->now.s, (int64_t)running_s, s->next_seq };
+    struct ns_key key = ns_key(NS_T_TRASH_WITNESS);
+    struct clock_witness witness;
+
+    if (!ns_trash_has_ages(tx))
+        return (struct clock_reading){ .wall_s = format_9_s, .serial = UINT64_MAX };
+    if ((uint64_t)now.wall_s > CLOCK_WITNESS_S_MAX || running_s > CLOCK_WITNESS_S_MAX)
+        return (struct clock_reading){ .serial = 0 };
+    if (ns_tx_load(tx, &key, &witness) == 0)
+        clock_witness_observe(&witness, now, retention_s);
+    else
+        clock_witness_init(&witness, format_9_s > 0 ? format_9_s : 0, now);
+    if (running_s > 0) /* An older mount reports none. */
+        ns_tx_store(tx, &key, &witness);
+    return witness.trusted;
+}
+
 bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
-                          const struct trash_clock *clock, const struct trash_record *t)
+                          struct clock_reading proven, const struct trash_record *t)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_RETAINED, t->seq);
-    const int64_t retention_s = (int64_t)s->days * TRASH_DAY_S;
-    const int64_t limit_s = clock_gap_proven_s(&clock->gap, tx->now.s, retention_s) - retention_s;
+    const int64_t limit_s = proven.wall_s - (int64_t)s->days * TRASH_DAY_S;
     uint64_t from_s;
 
     if (s->days == 0)
         return true;
-    if (t->time.s > limit_s)
+    if (t->time.s > limit_s || t->seq >= proven.serial) /* A slow clock may have dated it. */
         return false;
     if (!ns_trash_has_guard(tx) || ns_tx_load(tx, &key, &from_s) < 0)
         return true;

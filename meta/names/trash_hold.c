@@ -55,6 +55,18 @@ static bool watched_set(struct ns_tx *tx, struct trash_state *s, uint64_t seq, b
     return is_watched;
 }
 
+bool ns_trash_may_be_damage(const struct ns_tx *tx, const struct ns_inode *i,
+                            const struct trash_record *t)
+{
+    if (!tx->is_restoring)
+        return true;
+    if (!ns_trash_has_ages(tx) || tx->is_discarding)
+        return false;
+    if (t->kind == TRASH_REWRITTEN) /* The inode is older than the content that is reverted. */
+        return trash_has_passed(i->attr.mtime, tx->now, TRASH_DAY_S);
+    return trash_is_older(tx->now, &i->attr);
+}
+
 void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *old,
                        uint64_t successor, bool continues, struct trash_record *t)
 {
@@ -74,7 +86,7 @@ void ns_trash_replaced(struct ns_tx *tx, struct trash_state *s, const struct ns_
     if (successor == 0)
         return;
     /* If `old` is not judged yet, its successor is compared with the video before it. */
-    if (watch.seq == 0 && t != NULL && trash_is_item(t) && !tx->is_restoring) {
+    if (watch.seq == 0 && t != NULL && trash_is_item(t) && ns_trash_may_be_damage(tx, old, t)) {
         t->duration_ms = ns_trash_video_ms(tx, old);
         t->flags |= t->duration_ms > 0 ? TRASH_F_PENDING : 0;
         watch.seq = t->duration_ms > 0 ? t->seq : 0;

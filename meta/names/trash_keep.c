@@ -419,6 +419,20 @@ static int read_records(struct kv *kv, struct meta_req *r)
     return err < 0 ? err : 0;
 }
 
+static bool numbered_key_of(const char *name, const char *prefix, enum ns_table table,
+                            struct ns_key *ret)
+{
+    uint64_t ino;
+
+    if (strncmp(name, prefix, strlen(prefix)) != 0)
+        return false;
+    name += strlen(prefix);
+    if (vs_decimal(&name, UINT64_MAX, &ino) < 0 || *name != '\0')
+        return false;
+    *ret = ns_key_u64(table, ino);
+    return true;
+}
+
 /* Find the key of the single record that the request names. */
 static bool key_of(const struct meta_req *r, struct ns_key *ret)
 {
@@ -428,10 +442,9 @@ static bool key_of(const struct meta_req *r, struct ns_key *ret)
     } singles[] = { { TRASH_READ_STATE, NS_T_TRASH },
                     { TRASH_READ_LIBRARY, NS_T_TRASH_LIBRARY },
                     { TRASH_READ_CLOCK, NS_T_TRASH_CLOCK },
+                    { TRASH_READ_WITNESS, NS_T_TRASH_WITNESS },
                     { TRASH_READ_HELD_IN, NS_T_TRASH_HELD_IN } };
     char name[NS_XATTR_NAME_BYTES_MAX + 1];
-    const char *number = name + strlen(TRASH_READ_ARCHIVE);
-    uint64_t dir;
 
     snprintf(name, sizeof(name), "%.*s", (int)r->name_len, r->name);
     for (size_t n = 0; n < sizeof(singles) / sizeof(singles[0]); n++)
@@ -439,11 +452,8 @@ static bool key_of(const struct meta_req *r, struct ns_key *ret)
             *ret = ns_key(singles[n].table);
             return true;
         }
-    if (strncmp(name, TRASH_READ_ARCHIVE, strlen(TRASH_READ_ARCHIVE)) != 0 ||
-        vs_decimal(&number, UINT64_MAX, &dir) < 0 || *number != '\0')
-        return false;
-    *ret = ns_key_u64(NS_T_TRASH_ARCHIVE, dir);
-    return true;
+    return numbered_key_of(name, TRASH_READ_ARCHIVE, NS_T_TRASH_ARCHIVE, ret) ||
+           numbered_key_of(name, TRASH_READ_AGE, NS_T_TRASH_AGE, ret);
 }
 
 int ns_trash_read(struct kv *kv, struct meta_req *r)

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/mutant.h"
 #include "meta/names/rules.h"
+#include "meta/names/trash_age.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -94,6 +95,11 @@ static bool checks_videos(const struct ns_place *p)
     return p->in.policy <= TRASH_POLICY_AUTO;
 }
 
+static bool is_never_held(const struct ns_place *p)
+{
+    return p->in.policy == TRASH_POLICY_NO_HOLD || p->in.policy == TRASH_POLICY_OFF;
+}
+
 /* An imported file with its old time is no turnover. */
 static uint64_t new_bytes(const struct ns_tx *tx, const struct ns_inode *i)
 {
@@ -138,6 +144,8 @@ static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_
 
     kept.removed_seq = t->seq;
     ns_trash_put_inode(tx, i->attr.ino, &kept);
+    if (successor != NULL)
+        ns_age_replaced(tx, i, successor);
     t->flags = TRASH_F_KEPT;
     t->bytes = i->attr.content == NS_CONTENT_CHUNKS ? i->attr.data_bytes : 0;
     is_turnover = ns_trash_lost(tx, s, &p->in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t);
@@ -166,6 +174,8 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     if (guards) { /* for its other names, and for the one that a restore gives it */
         ns_trash_protect(tx, &i, PX_MUTANT != 84);
         p.in.policy = TRASH_POLICY_HOLD;
+    } else if (is_never_held(&p) && i.attr.nlink == 1 && ns_age_was_just_unlinked(tx, &i)) {
+        p.in.policy = TRASH_POLICY_AUTO; /* Of a file's names, the strictest decides. */
     }
     if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino)))
         return;
@@ -175,6 +185,9 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
         keep_inode(tx, &s, &p, &i, successor, &t);
     } else if (ns_trash_has_subtrees(tx) && p.is_ordinary) {
         mark_ordinary(tx, ino); /* Its other names may all be temporary. */
+        ns_age_renamed(tx, &i, &p.at, NULL);
+        if (checks_videos(&p))
+            ns_age_unlinked(tx, &i);
     }
     if (checks_videos(&p))
         ns_trash_vacate(tx, &t, &i, successor_ino);
@@ -200,6 +213,7 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
     }
     if (!new.is_ordinary)
         mark_ordinary(tx, i->attr.ino);
+    ns_age_renamed(tx, i, &old.at, &new.at);
     ns_trash_received(tx, &s, &new.in, &old.in, new_bytes(tx, i));
     ns_trash_occupy(tx, &s, to, i);
     t = record_of(tx, &s, TRASH_RENAMED, i);
@@ -351,6 +365,7 @@ static void log_version(struct ns_tx *tx, struct trash_state *s, const struct ns
     if (!is_loss && i->attr.size > 0)
         t.flags |= TRASH_F_APPENDED;
     ns_trash_keep_version(tx, i, &t);
+    ns_age_rewritten(tx, e, i, t.version_ino);
     /* Before format 9, the bursts of a copy through NFS could only be guessed. */
     if (!ns_trash_has_guard(tx) && p->in.policy == TRASH_POLICY_HOLD && !tx->is_restoring &&
         is_append(e, i))
@@ -384,12 +399,16 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
         needs_version && !only_adds(tx, e, i) && is_rewrite_guarded(tx, i, &p, &name_in_archive);
     if (guards)
         p.in.policy = TRASH_POLICY_HOLD;
+    else if (ns_trash_has_ages(tx) && is_never_held(&p) && i->attr.nlink > 1)
+        p.in.policy = TRASH_POLICY_AUTO; /* Another of its names may have that. */
     /* A file with several names may have an ordinary one that the writer has not used. */
     if (needs_version &&
         (is_always_kept(tx, guards) || i->attr.nlink != 1 || is_logged(tx, &p, i->attr.ino))) {
         log_version(tx, &s, e, i, &p);
         return;
     }
+    if (s.days > 0)
+        ns_age_rewritten(tx, e, i, 0);
     ns_trash_replaced(tx, &s, i, i->attr.ino, true, NULL);
     ns_trash_store(tx, &s);
 }
@@ -402,6 +421,8 @@ void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set)
     if ((set & ~(uint32_t)NS_SET_FLAGS) == 0 || i->attr.ino < NS_INO_FIRST || i->attr.nlink == 0 ||
         !is_on(tx, &s))
         return;
+    if ((set & NS_SET_MTIME) != 0)
+        ns_age_touched(tx, i);
     t = record_of(tx, &s, TRASH_ATTR, i);
     t.flags = (set & NS_SET_MTIME) != 0 ? TRASH_F_MTIME_SET : 0;
     append(tx, &s, &t);

@@ -296,7 +296,7 @@ bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subt
         t->flags |= TRASH_F_POLICY;
         s->hold_from = s->hold_from != 0 ? s->hold_from : TRASH_FROM_POLICY;
     }
-    if (tx->is_restoring)
+    if (!ns_trash_may_be_damage(tx, i, t))
         return false;
     if (in->policy > TRASH_POLICY_AUTO)
         return in->policy != TRASH_POLICY_HOLD;

@@ -5,6 +5,7 @@
  * original becomes pending, as if it had been overwritten (meta/names/trash_hold.c). One that still
  * has another name becomes pending when it loses that, too. */
 #include "meta/names/trash.h"
+#include "meta/names/trash_age.h"
 
 #include <sys/stat.h>
 
@@ -76,6 +77,7 @@ void ns_trash_occupy(struct ns_tx *tx, struct trash_state *s, struct ns_name at,
             note_successor(tx, was.ino, i->attr.ino);
         } else if (ns_trash_get(tx, ns_trash_inode(tx, was.ino).removed_seq, &texts, &was) == 0) {
             t = was;
+            ns_age_replaced(tx, &old, i);
             watch(tx, &old, i->attr.ino, &t);
             ns_trash_put(tx, s, &was, &t);
         }

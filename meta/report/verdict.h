@@ -81,8 +81,10 @@ struct verdict_facts {
     const char *setting;       /* why a scheme of `vstackfs redundancy config` is impossible */
 
     /* ---- the trash; only a mount reads it ---- */
-    uint64_t trash_held_files;
-    const char *trash_held_in; /* a folder that has had all of them, from the root */
+    uint64_t trash_quiet_bytes; /* held without an alarm */
+    uint64_t room_bytes;        /* for new files, if the trash were empty */
+    uint64_t trash_held_files;  /* only those that raise an alarm */
+    const char *trash_held_in;  /* a folder that has had all of them, from the root */
     int64_t trash_held_since_s;
     int64_t clock_behind_s; /* how far the clock is behind the log, if that is a problem */
     bool has_trash, is_mass_change, is_policy_hold;

@@ -121,8 +121,8 @@ bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_li
 /* ---- meta/report/verdict_trash.c, meta/report/verdict_mirrors.c, meta/report/verdict_alerts.c
  * ---- */
 
-verdict_rule_fn verdict_rule_trash_hold, verdict_rule_clock_behind, verdict_rule_mirrors,
-    verdict_rule_alert_settings;
+verdict_rule_fn verdict_rule_trash_hold, verdict_rule_held_space, verdict_rule_clock_behind,
+    verdict_rule_mirrors, verdict_rule_alert_settings;
 /* Add to the last problem which mirror has the newest copies. */
 void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p);
 

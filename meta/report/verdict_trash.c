@@ -1,6 +1,7 @@
 /* verdict_trash: a hold of the trash, and a clock that is behind its log. They are listed beside
  * any other problem, because the damage may still be going on. */
 #include "common/base/time_span.h"
+#include "meta/model/trash_subtree.h"
 #include "meta/report/verdict_impl.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -46,6 +47,8 @@ void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list 
     problem_add_remedy(p,
                        "If it was an accident, check this plan, and repeat it without --dry-run:");
     problem_add_command(p, "vstackfs undo --dry-run --since %s", since);
+    if (!f->is_mass_change && f->now_s - f->trash_held_since_s > TRASH_DAY_S)
+        problem_add_command(p, " --damaged");
     add_folder(f, p, folder);
     problem_add_remedy(p, "When the files are as you want them, run:");
     problem_add_command(p, "vstackfs trash release");
@@ -54,6 +57,24 @@ void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list 
         return;
     problem_add_remedy(p, "If such changes are normal there, also run:");
     problem_add_command(p, "vstackfs trash policy %s no-hold", folder);
+}
+
+void verdict_rule_held_space(const struct verdict_facts *f, struct problem_list *p)
+{
+    /* During an alarm, this advice would release its files too. */
+    if (f->trash_held_files > 0 || f->room_bytes == 0 ||
+        f->trash_quiet_bytes <= f->room_bytes / TRASH_MASS_SHARE)
+        return;
+    problem_begin(p, VERDICT_OK, "held_space", "Held files take much of the free space");
+    problem_add_consequence(
+        p, "They look like drafts or duplicates, but the trash keeps them until you decide");
+    problem_add_remedy(p, "To see them, run:");
+    problem_add_command(p, "vstackfs trash ls");
+    verdict_add_mount_option(f, p);
+    problem_set_action(p, "trash", NULL);
+    problem_add_remedy(p, "If you need none of them, run:");
+    problem_add_command(p, "vstackfs trash release");
+    verdict_add_mount_option(f, p);
 }
 
 void verdict_rule_clock_behind(const struct verdict_facts *f, struct problem_list *p)

@@ -257,7 +257,7 @@ def kill_process(scene, dice):
 
 
 def set_clock_error(scene, error_s):
-    scene.host.clock_error_s = error_s
+    scene.host.clock_error_s, scene.clock_set_at = error_s, scene.host.now()
     scene.has_had_wrong_clock |= error_s != 0
     scene.host.set_clocks()
 

@@ -226,7 +226,7 @@ def pause(scene, dice):
 
 def pass_days(scene, days, interruption=None):
     scene.say(f'# {days} days pass')
-    scene.host.set_clocks(days * DAY_S)
+    scene.host.run_for(days * DAY_S)
     scene.host.pause(10)
     scene.observe()
     for call in scene.nightly_calls:

@@ -16,9 +16,10 @@ from collections import namedtuple
 import sandbox
 from bucket import Bucket
 from disk import Disk
-from machine import GIB, Machine, Violation
+from machine import DAY_S, GIB, Machine, Violation
 
 SYS_OPEN_TREE, OPEN_TREE_CLONE, AT_FDCWD = 428, 1, -100
+HOUR_S = 3600
 TICK_S, SECONDS_PER_TICK = 0.04, 2  # tests/system/short_waits.c has the length of a tick, too
 PASSWORD = sandbox.PRIVATE + '/password'  # the standard input of each command
 CRASH_SIGNALS = (signal.SIGSEGV, signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGFPE)
@@ -131,8 +132,18 @@ class Host(Machine):
             self.passed_s += passed_s
             self.uptime_added_s += uptime_s
             fd = os.open(self.environment['SHIFTED_CLOCK_FILE'], os.O_WRONLY | os.O_CREAT)
-            os.write(fd, struct.pack('qq', self.passed_s + self.clock_error_s, self.uptime_added_s))
+            os.write(fd, struct.pack('qqq', self.passed_s + self.clock_error_s, self.uptime_added_s, self.passed_s))
             os.close(fd)
+
+    def run_for(self, seconds):
+        """The trash expires only what a mount has seen a day earlier, so the mounts are woken in between."""
+        for part_s in (HOUR_S, DAY_S, DAY_S, seconds):
+            part_s = min(part_s, seconds)
+            seconds -= part_s
+            self.set_clocks(part_s)
+            for path, kind, *_ in sandbox.mounts():
+                if part_s > 0 and kind.startswith('fuse') and path.startswith(sandbox.WORLD):
+                    self.run(['vstackfs', 'trash', 'config', '--mount', path], patience_s=1)
 
     def tick(self):
         self.set_clocks(SECONDS_PER_TICK, SECONDS_PER_TICK)

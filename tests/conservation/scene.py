@@ -17,6 +17,7 @@ INLINE_BYTES, CHUNK_BYTES = 65536, 4 * MIB
 LOW_SPACE_BYTES = 300 * MIB  # The trash yields below 256 MiB.
 OUTPUT_LINES = 8
 PLAUSIBLE_PAUSE_S = 35 * 86400
+NOTICE_S = 86400
 RECENT_PATHS = 4
 READABLE_STATES = ('ok', 'degraded')
 
@@ -47,7 +48,7 @@ class Scene:
         self.pasted = collections.Counter()
         self.seen_paths = set()  # of all files that a library has had
         self.old_copies = []
-        self.outage_steps_left = 0
+        self.outage_steps_left = self.clock_set_at = 0
         self.replaces_taken_names = self.has_had_wrong_clock = False
         self.unfinished_intent = self.last_trash = None
         self.lacks_trash = False
@@ -216,8 +217,8 @@ class Scene:
         """The trash yields on full disks."""
         if any(disk.is_half_full() for disk in self.host.plugged()):
             self.ledger.drop_claims(lambda claim: claim.store in self.ledger.libraries and not claim.is_held)
-        # The manual says that this counts as time that has passed.
-        if 0 < self.host.clock_error_s <= PLAUSIBLE_PAUSE_S:
+        # The manual says that a clock which stays ahead counts in the end.
+        if 0 < self.host.clock_error_s <= PLAUSIBLE_PAUSE_S and self.host.now() - self.clock_set_at >= NOTICE_S:
             self.ledger.drop_claims(lambda claim: not claim.is_held)
 
     def await_log(self):

@@ -227,7 +227,7 @@ def boot(scene):
 
 def pass_days(scene, days, busy_s):
     scene.say(f'# {days} days pass')
-    scene.host.set_clocks(days * DAY_S)
+    scene.host.run_for(days * DAY_S)
     for call in scene.nightly_calls:
         scene.run(call.words())
     scene.host.pause(busy_s)

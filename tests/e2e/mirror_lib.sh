@@ -9,9 +9,10 @@ mirror() {
     equal "$2" "$(jq -c "$2" "$WORK/report")" "$3"
 }
 
-# mirror_after DAYS STATUS FILTER EXPECTED ARGUMENT...: the same, with the clock so far ahead.
+# mirror_after DAYS STATUS FILTER EXPECTED ARGUMENT...: the same, with the clock so far ahead. A library from
+# mount_with_clock has run for that time.
 mirror_after() {
-    set_clock $(($1 * 24))
+    set_clock $(($1 * 24)) $(($1 * 24))
     with_clock mirror "${@:2}"
 }
 

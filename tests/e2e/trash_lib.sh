@@ -20,11 +20,14 @@ trash_is() { # FILTER VALUE
     [ "$(trash ls --json | jq -c "$1")" = "$2" ]
 }
 
-# set_clock HOURS: the clock of mount_with_clock is so far ahead from now on; if negative, behind.
+# set_clock HOURS [RUNNING_HOURS]: the clock of mount_with_clock is so far ahead from now on; if negative, behind.
+# The machine has run for RUNNING_HOURS of them.
 set_clock() {
-    local s=$(($1 * 3600)) bit
+    local s bit
     [ -e "$WORK/clock.so" ] || cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
-    for bit in {0..56..8}; do printf %b "$(printf '\\x%02x' $((s >> bit & 255)))"; done >"$WORK/shift"
+    for s in $(($1 * 3600)) 0 $((${2:-0} * 3600)); do
+        for bit in {0..56..8}; do printf %b "$(printf '\\x%02x' $((s >> bit & 255)))"; done
+    done >"$WORK/shift"
     dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
 }
 

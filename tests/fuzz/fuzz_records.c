@@ -60,14 +60,14 @@ static void acceptor(uint8_t which, const uint8_t *data, size_t size)
 
 static void names(uint8_t which, const uint8_t *data, size_t size)
 {
-    static const uint8_t tables[] = {
-        NS_T_STATE,          NS_T_INODE,         NS_T_NAME,          NS_T_COOKIE,
-        NS_T_SESSION,        NS_T_MOUNT,         NS_T_NODE,          NS_T_RETRY,
-        NS_T_MEMBERS,        NS_T_VIEWS,         NS_T_RELEASED,      NS_T_RELEASED_WHOLE,
-        NS_T_BASE,           NS_T_TRASH,         NS_T_TRASH_LOG,     NS_T_TRASH_INODE,
-        NS_T_TRASH_PENDING,  NS_T_TRASH_LIBRARY, NS_T_TRASH_SUBTREE, NS_T_TRASH_ORIGIN,
-        NS_T_TRASH_SUCCESSOR
-    };
+    static const uint8_t tables[] = { NS_T_STATE,         NS_T_INODE,         NS_T_NAME,
+                                      NS_T_COOKIE,        NS_T_SESSION,       NS_T_MOUNT,
+                                      NS_T_NODE,          NS_T_RETRY,         NS_T_MEMBERS,
+                                      NS_T_VIEWS,         NS_T_RELEASED,      NS_T_RELEASED_WHOLE,
+                                      NS_T_BASE,          NS_T_TRASH,         NS_T_TRASH_LOG,
+                                      NS_T_TRASH_INODE,   NS_T_TRASH_PENDING, NS_T_TRASH_LIBRARY,
+                                      NS_T_TRASH_SUBTREE, NS_T_TRASH_ORIGIN,  NS_T_TRASH_SUCCESSOR,
+                                      NS_T_TRASH_AGE,     NS_T_TRASH_WITNESS };
     uint8_t table = tables[which % sizeof(tables)];
     struct vs_buf again = { 0 };
     uint64_t version;

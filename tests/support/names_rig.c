@@ -1,6 +1,7 @@
 /* names_rig: see the header. */
 #include "tests/support/names_rig.h"
 #include "fs/mount/inbox/parts.h"
+#include "fs/mount/jobs/trash_alarms.h"
 #include "fs/mount/write/orphan.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -20,6 +21,7 @@ void names_rig_open(struct names_rig *r)
     r->fs = &r->rig.fs;
     r->fs->opt.alias_s = 10;
     assert_int_equal(provisional_new(&r->fs->provisional, r->fs->inodes), 0);
+    assert_int_equal(trash_alarms_new(&r->fs->trash_alarms, r->fs), 0);
     assert_int_equal(inbox_start(&r->fs->inbox, r->fs), 0);
 }
 
@@ -27,6 +29,7 @@ void names_rig_close(struct names_rig *r)
 {
     inbox_stop(r->fs->inbox);
     orphan_wait();
+    trash_alarms_free(r->fs->trash_alarms);
     provisional_free(r->fs->provisional);
     rig_close(&r->rig);
 }

@@ -124,10 +124,14 @@ class Machine:
     def now(self):
         return time.time() + self.day * DAY_S
 
-    def pass_days(self, days):
-        self.day += days
-        with open(self.directory + '/clock', 'r+b') as clock:
-            clock.write(struct.pack('q', self.day * DAY_S))
+    def pass_days(self, days, is_running):
+        """The trash expires only what a mount has seen a day earlier, so it is woken on each day."""
+        for _ in range(days):
+            self.day += 1
+            with open(self.directory + '/clock', 'r+b') as clock:
+                clock.write(struct.pack('qqq', self.day * DAY_S, 0, self.day * DAY_S))
+            if is_running:
+                self.execute('trash', 'config', '--mount', self.mount)
 
     # ---- disks ----
 

@@ -1,4 +1,4 @@
-"""`mirror`. A complete run leaves an equal copy, any other run takes nothing away, and old content is always kept.
+"""`mirror`. A complete run leaves an equal copy, a failed run takes nothing away, and old content is always kept.
 
 What the user puts into a mirror stays, and so does what the library lacks at `--adopt`. A restore brings back all that
 the mirror has made, also after a kill.
@@ -40,9 +40,14 @@ def some_mirror(world, dice):
     return top, directory
 
 
+def probable_losses(world, top):
+    entries = json.loads(world.machine.on_mount('trash', 'ls', '--json', world.path(top)))['entries']
+    return {entry['path'][len(top) + 1:] for entry in entries if 'alarm' in entry}
+
+
 def mirror_folder(world, dice):
     top, directory = some_mirror(world, dice)
-    before = contents(directory)
+    before, lost = contents(directory), probable_losses(world, top)
     # A restore, or a new directory of this name, needs --adopt.
     options = [option for option in ('--verify', '--adopt') if dice.chance(0.5)]
     result = world.machine.execute('mirror', '--json', '--keep=3650d', '--overdue=never', *options,
@@ -57,8 +62,11 @@ def mirror_folder(world, dice):
         raise Violation("mirror removed the user's copy", top)
     if '--adopt' in options and not set(visible(before).values()) <= set(visible(after).values()):
         raise Violation('--adopt removed a file', top)
+    for path in lost & probable_losses(world, top) & set(before):
+        if '--adopt' not in options and before[path] not in visible(after).values():
+            raise Violation('mirror did not freeze the copy of a probable loss', path)
     if result.returncode != 0:
-        if '--adopt' not in options and not visible(before).items() <= after.items():
+        if '--adopt' not in options and not report['frozen'] and not visible(before).items() <= after.items():
             raise Violation('an incomplete mirror run deleted or replaced a file', top)
         return
     files = {path[len(top) + 1:]: file for path, file in world.model.files.items() if is_within(path, top)}

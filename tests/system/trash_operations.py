@@ -149,7 +149,7 @@ def pass_days(world, dice):
     world.check()
     if is_off:
         world.stop()
-    world.machine.pass_days(days)
+    world.machine.pass_days(days, is_running=not is_off)
     world.model.expire(world.machine.day, world.in_library())
     if is_off:
         world.start()

@@ -25,7 +25,8 @@ lint  shellcheck clang-format clang-tidy flake8 mypy python3 python3-cryptograph
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
 ci    dosfstools exfatprogs exfat-fuse snapraid cryptsetup-bin libheif-examples
-release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw restic borgbackup
+ci    restic jdupes mkvtoolnix
+release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw borgbackup
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3

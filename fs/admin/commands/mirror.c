@@ -56,6 +56,9 @@ static int print_json(struct command *c, bool is_complete)
         vs_json_set(j, "restore", vs_take(&c->restore));
     if (m->hold != NULL)
         vs_json_set_text(j, "hold", m->hold);
+    else if (m->frozen > 0)
+        vs_json_set_text(j, "hold", MIRROR_TRASH_HOLD_TEXT);
+    vs_json_set_u64(j, "frozen", m->frozen);
     if (m->snapshot[0] != '\0')
         vs_json_set_text(j, "snapshot", m->snapshot);
     vs_json_set_u64(j, "files", m->source.files);
@@ -82,7 +85,11 @@ static void print_text(const struct mirror *m, bool is_complete)
            m->source.files, m->source.files == 1 ? "" : "s", m->copied,
            cli_size(m->written_bytes, size), m->renamed, m->removed, m->verified);
     fflush(stdout);
-    if (!is_complete)
+    if (m->frozen > 0 && mirror_may_delete(m))
+        (void)cli_fail("not complete: earlier copies that stay for now: %" PRIu64
+                       "; " MIRROR_TRASH_HOLD_TEXT,
+                       m->frozen);
+    else if (!is_complete)
         (void)cli_fail("not complete, so deleting and replacing wait for a later run: %s",
                        m->hold != NULL ? m->hold
                        : is_stopped    ? "interrupted"

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/decimal.h"
+#include "common/base/hex.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
 #include "fs/admin/support/moment.h"
@@ -122,15 +123,14 @@ static void print_entries(const struct vs_json *j, bool with_held)
                cli_text(e, "change"), is_dir ? "" : cli_size(cli_number(e, "size"), size));
         cli_print_escaped(cli_text(e, "path"));
         if (vs_json_get_text(e, "hold") != NULL)
-            printf("  [held: %s]", cli_text(e, "hold"));
+            printf("  [held: %s]%s", cli_text(e, "hold"),
+                   vs_json_get(e, "alarm") != NULL ? " probable loss" : "");
         puts(is_dir ? "/" : "");
     }
 }
 
-static void print_changes(const struct vs_json *j, bool is_dry_run)
+static void print_change_list(const struct vs_json *j)
 {
-    const unsigned long long changed = cli_number(j, "changed");
-
     for (const struct vs_json *c = vs_json_first(vs_json_get(j, "changes")); c != NULL;
          c = vs_json_next(c)) {
         bool has_failed = vs_json_get_text(c, "error") != NULL;
@@ -143,10 +143,17 @@ static void print_changes(const struct vs_json *j, bool is_dry_run)
         cli_print_escaped(cli_text(c, "path"));
         printf("%s%s\n", has_failed ? ": " : "", has_failed ? cli_text(c, "error") : "");
     }
+}
+
+static void print_changes(const struct vs_json *j, bool is_dry_run)
+{
+    const unsigned long long changed = cli_number(j, "changed");
+
+    print_change_list(j);
     printf("%llu change%s %s\n", changed, plural(changed), is_dry_run ? "would be made" : "made");
     if (changed > 0 && !is_dry_run && vs_json_get_text(j, "began") != NULL)
         printf("to take this back, run the same command with --since %s\n", cli_text(j, "began"));
-    if (cli_number(vs_json_get(j, "trash"), "held_files") > 0 && !is_dry_run)
+    if (cli_number(vs_json_get(j, "trash"), "alarm_files") > 0 && !is_dry_run)
         puts("the trash still holds files; check the result, then run `vstackfs trash release`");
 }
 
@@ -281,6 +288,78 @@ int cli_trash_config(struct cli_args *a)
     return run(a, NULL, &q);
 }
 
+/* Make `q` undo the change that an entry of a listing describes. False: its path is invalid. */
+static bool aim_at_entry(struct trash_request *q, const struct vs_json *entry)
+{
+    const char *hex = vs_json_get_text(entry, "path_hex");
+
+    q->since_s = (int64_t)cli_number(entry, "time_s");
+    q->since_ns = (uint32_t)cli_number(entry, "time_ns");
+    memset(q->path, 0, sizeof(q->path));
+    if (hex == NULL)
+        return path_append(q, cli_text(entry, "path")) && q->path[0] != '\0';
+    return strlen(hex) / 2 < sizeof(q->path) &&
+           vs_hex_bytes(hex, (uint8_t *)q->path, strlen(hex) / 2) == 0;
+}
+
+static bool is_alarm_since(const struct vs_json *entry, int64_t since_s)
+{
+    return vs_json_get(entry, "alarm") != NULL && (int64_t)cli_number(entry, "time_s") >= since_s;
+}
+
+/* The undo of a file's first damage also takes back its later changes. */
+static bool is_first_damage(const struct vs_json *entries, const struct vs_json *entry,
+                            int64_t since_s)
+{
+    const char *key = vs_json_get(entry, "path_hex") != NULL ? "path_hex" : "path";
+
+    if (!is_alarm_since(entry, since_s))
+        return false;
+    for (const struct vs_json *e = vs_json_first(entries); e != entry; e = vs_json_next(e))
+        if (is_alarm_since(e, since_s) && (cli_number(e, "inode") == cli_number(entry, "inode") ||
+                                           strcmp(cli_text(e, key), cli_text(entry, key)) == 0))
+            return false;
+    return true;
+}
+
+/* Each file returns to just before its own damage, so that the work of the weeks between stays. */
+static int undo_damaged(const struct cli_args *a, struct trash_request q)
+{
+    CLI_AUTO_JSON struct vs_json *listing = NULL, *report = vs_json_object(),
+                                 *undos = vs_json_array();
+    struct trash_request list = { .verb = TRASH_LIST };
+    const int64_t since_s = q.since_s;
+    const struct vs_json *entries;
+    char mount[CLI_PATH_BYTES];
+    int code = 0;
+
+    if (!find_place(a, a->rest[0], &list, mount) || ask(mount, &list, &listing) != 0)
+        return 1;
+    q.is_dry_run = a->dry_run;
+    entries = vs_json_get(listing, "entries");
+    for (const struct vs_json *e = vs_json_first(entries); e != NULL; e = vs_json_next(e)) {
+        struct vs_json *j = NULL;
+
+        if (!is_first_damage(entries, e, since_s))
+            continue;
+        if (!aim_at_entry(&q, e) || ask(mount, &q, &j) != 0) {
+            code = 1;
+            continue;
+        }
+        if (!a->json)
+            print_change_list(j);
+        code |= exit_code(j);
+        vs_json_add(undos, j);
+    }
+    if (!a->json) {
+        printf("damaged files: %zu%s\n", vs_json_count(undos),
+               a->dry_run ? "; nothing was changed" : "");
+        return code;
+    }
+    vs_json_set(report, "undos", vs_take(&undos));
+    return cli_print_json(report) | code;
+}
+
 int cli_undo(struct cli_args *a)
 {
     struct trash_request q = { .verb = TRASH_UNDO, .is_forced = a->force };
@@ -296,5 +375,5 @@ int cli_undo(struct cli_args *a)
         return cli_fail("--since %s: that is in the future; a date is in local time", a->since);
     q.since_s = since.tv_sec;
     q.since_ns = (uint32_t)since.tv_nsec;
-    return run(a, a->rest[0], &q);
+    return a->only_damaged ? undo_damaged(a, q) : run(a, a->rest[0], &q);
 }

@@ -123,7 +123,7 @@ static void place(struct mirror *m, struct copy_entry *e, bool is_last)
         !(S_ISDIR(e->mode) || m->files[e->first_link->number].has_copy))
         return;
     r = S_ISDIR(e->mode) ? place_directory(m, e) : place_file(m, e);
-    if (r == -EEXIST && (!is_last || !mirror_may_delete(m)))
+    if (r == -EEXIST && (!is_last || !mirror_may_delete(m) || m->frozen > 0))
         return;
     e->state = r == 0 ? COPY_DONE : COPY_FAILED;
     if (r == -EEXIST && twin != NULL && m->events[MIRROR_BUSY] > 0)
@@ -278,6 +278,24 @@ static uint64_t count_damaged(const struct mirror *m)
     return count;
 }
 
+static void keep_frozen_names(struct mirror *m)
+{
+    for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next) {
+        struct mirror_name *n = &m->names[e->number];
+
+        if (mirror_is_obsolete(n) && !S_ISDIR(e->mode) &&
+            mirror_freeze_covers(&m->freeze, mirror_folder(m), e->path, n->inode)) {
+            n->is_settled = true;
+            m->frozen++;
+        }
+    }
+}
+
+static bool is_complete(const struct mirror *m)
+{
+    return mirror_may_delete(m) && m->frozen == 0;
+}
+
 int mirror_run(struct mirror *m)
 {
     if (!mirror_claim_names(m))
@@ -285,17 +303,19 @@ int mirror_run(struct mirror *m)
     save_paths(m, false);
     add_all(m);
     mirror_check_hold(m);
+    if (mirror_may_delete(m))
+        keep_frozen_names(m);
     /* A full disk must not prevent the expiry that frees it. */
     if (m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped)
         mirror_expire(m);
     if (m->is_dry_run) {
         mirror_preview(m);
-        return !mirror_may_delete(m);
+        return !is_complete(m);
     }
     place_all(m, false);
     remove_obsolete(m);
     place_all(m, true);
-    if (mirror_may_delete(m))
+    if (is_complete(m))
         mirror_retire_staged(m);
     for (const struct copy_entry *e = m->source.last; e != NULL; e = e->previous)
         if (S_ISDIR(e->mode) && e->state == COPY_DONE)
@@ -306,5 +326,5 @@ int mirror_run(struct mirror *m)
         save_paths(m, true);
     if (mirror_record_damage(m, count_damaged(m)) != 0)
         return 1;
-    return mirror_may_delete(m) ? mirror_complete(m) : 1;
+    return is_complete(m) ? mirror_complete(m) : 1;
 }

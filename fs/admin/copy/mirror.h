@@ -12,10 +12,12 @@
 #define VS_FS_ADMIN_COPY_MIRROR_H
 
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/mirror_freeze.h"
 #include "fs/admin/copy/mirror_paths.h"
 #include "fs/admin/copy/mirror_rules.h"
 
-#define MIRROR_NEVER INT64_MAX
+#define MIRROR_NEVER           INT64_MAX
+#define MIRROR_TRASH_HOLD_TEXT "the library has a trash hold; see vstackfs trash ls"
 
 enum mirror_event {
     MIRROR_FAILED,
@@ -70,6 +72,8 @@ struct mirror {
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
     const char *hold;       /* why nothing may be deleted, besides errors, or NULL */
+    struct mirror_freeze freeze;
+    uint64_t frozen;                      /* obsolete copies that stay for that */
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
     uint64_t events[MIRROR_EVENTS], no_space;
@@ -104,7 +108,9 @@ int mirror_complete(struct mirror *m);
 
 /* ---- mirror_open.c ---- */
 
-/* Set `hold` if the source gives a reason now. */
+/* Return the path of the source from the root of its library. */
+const char *mirror_folder(const struct mirror *m);
+/* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
 
 /* ---- mirror.c ---- */
@@ -151,8 +157,8 @@ int mirror_retire(struct mirror *m, int dir, const char *name, const char *path)
 /* Apply `keep_s` to `settings`, with the warnings and the question that it needs. Returns the exit
  * code. */
 int mirror_choose_keep(struct mirror *m);
-/* Note the time of this run in `settings`. */
-void mirror_observe_clock(struct mirror *m);
+/* Note the time of this run in `settings`. `running_s` is that of the library; 0: unknown. */
+void mirror_observe_clock(struct mirror *m, uint64_t running_s);
 /* These two report their failures. */
 void mirror_retire_staged(struct mirror *m);
 void mirror_expire(struct mirror *m);

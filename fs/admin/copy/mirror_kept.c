@@ -70,6 +70,17 @@ static int make_path(int root, const char *path)
     return fd;
 }
 
+/* A source with a trash has raised no alarm for this change, or its owner has released it. */
+static int retire_to_trash(const struct mirror *m, int dir, const char *name)
+{
+    const bool is_judged = cli_number(vs_json_get(m->source.library.status, "trash"), "days") > 0;
+    struct stat st;
+
+    if (is_judged && fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) == 0 && st.st_nlink == 1)
+        mirror_announce_deletion(m->target.library.mount, st.st_ino);
+    return unlinkat(dir, name, 0) < 0 ? -errno : 0;
+}
+
 int mirror_retire(struct mirror *m, int dir, const char *name, const char *path)
 {
     VS_AUTO_FD int run = -1, to = -1;
@@ -77,7 +88,7 @@ int mirror_retire(struct mirror *m, int dir, const char *name, const char *path)
 
     VS_ASSERT(m->hold == NULL && !m->is_dry_run);
     if (m->target.library.status != NULL)
-        return unlinkat(dir, name, 0) < 0 ? -errno : 0;
+        return retire_to_trash(m, dir, name);
     if (m->kept[0] == '\0') {
         (void)clock_gap_observe(&m->settings.clock, now_s());
         name_run(m, m->mark.runs, run_name);
@@ -130,34 +141,48 @@ void mirror_retire_staged(struct mirror *m)
 
 /* ---- expiring ---- */
 
-static struct tally walked; /* nftw() passes no argument to its function. */
+/* nftw() passes no argument to its function. */
+static struct run_walk {
+    const struct mirror *m;
+    size_t top_len; /* of the path of the run's directory, with a slash */
+    bool deletes;
+    struct tally tally;
+} walk;
 
-static int count_entry(const char *path, const struct stat *st, int type, struct FTW *position)
+static bool is_frozen(const char *path)
 {
-    (void)path, (void)position;
+    VS_AUTO_FD int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+    char origin[MIRRORS_IDENTITY_BYTES] = "";
+
+    (void)mirror_origin(walk.m->mark.id, fd, origin);
+    return mirror_freeze_covers(&walk.m->freeze, mirror_folder(walk.m), path + walk.top_len,
+                                mirror_version_parse(origin).inode);
+}
+
+static int visit_entry(const char *path, const struct stat *st, int type, struct FTW *position)
+{
     if (type != FTW_NS && !S_ISDIR(st->st_mode)) {
-        walked.files++;
-        walked.bytes += (uint64_t)st->st_size;
+        if (position->level > 0 && is_frozen(path))
+            return 0;
+        walk.tally.files++;
+        walk.tally.bytes += (uint64_t)st->st_size;
     }
+    if (walk.deletes && remove(path) < 0 && errno != ENOTEMPTY)
+        return -1;
     return 0;
 }
 
-static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *position)
-{
-    (void)count_entry(path, st, type, position);
-    return remove(path);
-}
-
-static int walk_run(int dir, const char *name, bool deletes, struct tally *ret)
+/* Count or delete the files of a run that are not frozen. */
+static int walk_run(const struct mirror *m, int dir, const char *name, bool deletes,
+                    struct tally *ret)
 {
     char path[COPY_FD_PATH_BYTES + COPY_NAME_BYTES], top[COPY_FD_PATH_BYTES];
 
-    walked = (struct tally){ 0 };
     snprintf(path, sizeof(path), "%s/%s", copy_fd_path(dir, top), name);
-    if (nftw(path, deletes ? remove_entry : count_entry, DESCRIPTORS_MAX,
-             FTW_DEPTH | FTW_PHYS | FTW_MOUNT) != 0)
+    walk = (struct run_walk){ .m = m, .top_len = strlen(path) + 1, .deletes = deletes };
+    if (nftw(path, visit_entry, DESCRIPTORS_MAX, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) != 0)
         return -errno;
-    *ret = walked;
+    *ret = walk.tally;
     return 0;
 }
 
@@ -172,7 +197,12 @@ static bool is_run_within(const char *name, const struct expiry *x)
 /* Return the time before which kept files are older than `keep_s`. */
 static int64_t expiry_limit_s(const struct mirror *m, int64_t keep_s)
 {
-    return clock_gap_proven_s(&m->settings.clock, now_s(), keep_s) - keep_s;
+    const int64_t proven_s = m->settings.witness.trusted.wall_s;
+
+    /* Whoever keeps for less than a day has not asked for a day to notice anything. */
+    if (keep_s < CLOCK_WITNESS_NOTICE_S || now_s() < proven_s)
+        return now_s() - keep_s;
+    return proven_s - keep_s;
 }
 
 static int expire_run(struct mirror *m, int dir, const char *name, struct expiry *x)
@@ -183,8 +213,8 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
 
     if (!is_run_within(name, x))
         return 0;
-    r = walk_run(dir, name, !m->is_dry_run, &tally);
-    if (r < 0)
+    r = walk_run(m, dir, name, !m->is_dry_run, &tally);
+    if (r < 0 || tally.files == 0)
         return r;
     snprintf(path, sizeof(path), "%s/" COPY_MIRROR_DIRECTORY "/" KEPT "/%s",
              m->target.sources->path, name);
@@ -199,7 +229,6 @@ void mirror_expire(struct mirror *m)
     struct expiry x = { .from_s = INT64_MIN };
 
     VS_ASSERT(m->hold == NULL);
-    (void)clock_gap_observe(&m->settings.clock, now_s()); /* It may have jumped during the run. */
     x.before_s = expiry_limit_s(m, m->settings.keep_s);
     visit_all(m, KEPT, expire_run, &x);
 }
@@ -216,17 +245,40 @@ static int redate_run(struct mirror *m, int dir, const char *name, struct expiry
     return copy_rename(dir, name, right);
 }
 
-void mirror_observe_clock(struct mirror *m)
+static int64_t within_range(int64_t seconds)
+{
+    if (seconds < 0)
+        return 0;
+    return seconds < CLOCK_WITNESS_S_MAX ? seconds : CLOCK_WITNESS_S_MAX;
+}
+
+/* The library's count begins anew after a restore, so the mirror adds up only its increases. */
+static void observe_running_time(struct mirror *m, int64_t library_s)
+{
+    struct mirror_settings *s = &m->settings;
+    struct clock_reading now = { .wall_s = within_range(now_s()),
+                                 .running_s = s->witness.trusted.running_s };
+    const int64_t last_run_s = clock_gap_proven_s(&s->clock, s->clock.seen_s, s->keep_s);
+    const bool is_same_count = !m->adopts && s->library_running_s > 0;
+
+    if (is_same_count && library_s > s->library_running_s)
+        now.running_s = within_range(now.running_s + library_s - s->library_running_s);
+    s->library_running_s = library_s;
+    if (s->witness.pending.wall_s != 0)
+        clock_witness_observe(&s->witness, now, s->keep_s);
+    else if (m->mark.runs == 0)
+        clock_witness_init(&s->witness, now.wall_s, now);
+    else
+        clock_witness_init(&s->witness, within_range(last_run_s), now);
+}
+
+void mirror_observe_clock(struct mirror *m, uint64_t running_s)
 {
     struct clock_gap *clock = &m->settings.clock;
     struct expiry wrong = { .from_s = clock->end_s, .before_s = INT64_MAX };
-    const enum clock_gap_event event = clock_gap_observe(clock, now_s());
 
-    if (event == CLOCK_JUMPED && m->target.library.status == NULL)
-        (void)cli_fail("warning: by this machine's clock the last run was %" PRId64 " days ago; in "
-                       "case that is wrong, these days do not yet count for the kept files",
-                       (clock->end_s - clock->start_s) / DAY_S);
-    if (event == CLOCK_RETURNED && !m->is_dry_run)
+    observe_running_time(m, within_range((int64_t)running_s));
+    if (clock_gap_observe(clock, now_s()) == CLOCK_RETURNED && !m->is_dry_run)
         visit_all(m, KEPT, redate_run, &wrong);
 }
 
@@ -235,9 +287,8 @@ void mirror_observe_clock(struct mirror *m)
 static int count_run(struct mirror *m, int dir, const char *name, struct expiry *x)
 {
     struct tally tally = { 0 };
-    const int r = is_run_within(name, x) ? walk_run(dir, name, false, &tally) : 0;
+    const int r = is_run_within(name, x) ? walk_run(m, dir, name, false, &tally) : 0;
 
-    (void)m;
     x->tally.files += tally.files;
     x->tally.bytes += tally.bytes;
     return r;

@@ -14,6 +14,7 @@
 #define MARK_XATTR     "user.vstackfs.mirror"   /* "ID SOURCE_IDENTITY RUNS" */
 #define SETTINGS_XATTR "user.vstackfs.settings" /* "KEEP OVERDUE SEEN GAP_START GAP_END" */
 #define ORIGIN_XATTR   "user.vstackfs.origin"   /* "ID IDENTITY" */
+#define WITNESS_XATTR  "user.vstackfs.witness"  /* see settings_fields() */
 #define VALUE_BYTES    128
 #define SECONDS_MAX    (UINT64_C(1) << 48)
 
@@ -85,37 +86,72 @@ bool mirror_is_at(const char *id, const char *path)
            strncmp(mark, id, MIRROR_ID_BYTES - 1) == 0;
 }
 
-int mirror_settings_read(int fd, struct mirror_settings *ret)
+struct settings_fields {
+    int64_t *settings[6], *witness[7]; /* each ends with NULL */
+};
+
+static struct settings_fields settings_fields(struct mirror_settings *s)
 {
-    struct mirror_settings s;
-    int64_t *const fields[] = { &s.keep_s, &s.overdue_s, &s.clock.seen_s, &s.clock.start_s,
-                                &s.clock.end_s };
+    struct clock_witness *w = &s->witness;
+
+    return (struct settings_fields){
+        .settings = { &s->keep_s, &s->overdue_s, &s->clock.seen_s, &s->clock.start_s,
+                      &s->clock.end_s },
+        .witness = { &w->trusted.running_s, &w->trusted.wall_s, &w->pending.wall_s,
+                     &w->pending_wall_s, &w->pending_running_s, &s->library_running_s },
+    };
+}
+
+static int read_numbers(int fd, const char *name, int64_t *const *fields)
+{
     char text[VALUE_BYTES];
     const char *at = text;
-    const int r = read_text(fd, SETTINGS_XATTR, text);
+    const int r = read_text(fd, name, text);
 
-    if (r < 0)
-        return r;
-    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+    for (; r == 0 && *fields != NULL; fields++) {
         uint64_t value;
 
         if (vs_decimal(&at, SECONDS_MAX, &value) < 0)
             return -EBADMSG;
-        *fields[i] = (int64_t)value;
+        **fields = (int64_t)value;
         at += *at == ' ';
     }
+    return r;
+}
+
+static int write_numbers(int fd, const char *name, int64_t *const *fields)
+{
+    char text[VALUE_BYTES] = "";
+
+    for (size_t len = 0; *fields != NULL; fields++, len = strlen(text))
+        snprintf(text + len, sizeof(text) - len, "%s%" PRId64, len > 0 ? " " : "", **fields);
+    return write_text_durably(fd, name, text);
+}
+
+int mirror_settings_read(int fd, struct mirror_settings *ret)
+{
+    struct mirror_settings s = { 0 };
+    const struct settings_fields fields = settings_fields(&s);
+    int r = read_numbers(fd, SETTINGS_XATTR, fields.settings);
+
+    if (r < 0)
+        return r;
+    r = read_numbers(fd, WITNESS_XATTR, fields.witness);
+    if (r < 0 && r != -ENODATA)
+        return r;
+    s.witness.pending.running_s = s.witness.trusted.running_s;
     *ret = s;
     return 0;
 }
 
 int mirror_settings_write(int fd, const struct mirror_settings *settings)
 {
-    const struct clock_gap *clock = &settings->clock;
-    char text[VALUE_BYTES];
+    struct mirror_settings s = *settings;
+    const struct settings_fields fields = settings_fields(&s);
+    /* First, because a missing witness would trust the time in the settings. */
+    const int r = write_numbers(fd, WITNESS_XATTR, fields.witness);
 
-    snprintf(text, sizeof(text), "%" PRId64 " %" PRId64 " %" PRId64 " %" PRId64 " %" PRId64,
-             settings->keep_s, settings->overdue_s, clock->seen_s, clock->start_s, clock->end_s);
-    return write_text_durably(fd, SETTINGS_XATTR, text);
+    return r < 0 ? r : write_numbers(fd, SETTINGS_XATTR, fields.settings);
 }
 
 /* ---- copies ---- */

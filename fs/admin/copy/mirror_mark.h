@@ -6,6 +6,7 @@
 #define VS_FS_ADMIN_COPY_MIRROR_MARK_H
 
 #include "common/base/clock_gap.h"
+#include "common/base/clock_witness.h"
 #include "fs/mount/report/mirrors.h"
 #include <stdbool.h>
 
@@ -23,8 +24,10 @@ struct mirror_mark {
 /* On the top directory, too. */
 struct mirror_settings {
     int64_t keep_s;
-    int64_t overdue_s; /* 0: never */
-    struct clock_gap clock;
+    int64_t overdue_s;            /* 0: never */
+    struct clock_gap clock;       /* dates the kept files */
+    struct clock_witness witness; /* expires them; zeroed if the mirror has none yet */
+    int64_t library_running_s;    /* in the last run */
 };
 
 /* The parts of an identity (fs/mount/report/mirrors.h). What a text lacks is 0. */

@@ -15,6 +15,13 @@
 #define KEEP_S_DEFAULT    (INT64_C(30) * 86400)
 #define OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
 
+const char *mirror_folder(const struct mirror *m)
+{
+    const char *below = m->named.path + strlen(m->source.library.mount);
+
+    return below + (*below == '/');
+}
+
 void mirror_check_hold(struct mirror *m)
 {
     CLI_AUTO_JSON struct vs_json *status = cli_read_status(m->source.library.mount);
@@ -23,8 +30,9 @@ void mirror_check_hold(struct mirror *m)
 
     if (trash == NULL || mirror_identity(m->named.fd, identity) < 0)
         m->hold = "the library does not respond; see vstackfs status";
-    else if (cli_number(trash, "held_files") > 0)
-        m->hold = "the library has a trash hold; see vstackfs trash ls";
+    else if (cli_number(trash, "held_files") > 0 &&
+             mirror_freeze_add(&m->freeze, m->source.library.mount) < 0)
+        m->hold = MIRROR_TRASH_HOLD_TEXT;
     else if (vs_json_get(status, "brake") != NULL)
         m->hold = "the library has a deletion hold; see vstackfs gc";
 }
@@ -187,7 +195,7 @@ static int pair(struct mirror *m, const char *identity)
         return 1;
     if (load_settings(m, record) != 0 || open_state(m) != 0)
         return 1;
-    mirror_observe_clock(m);
+    mirror_observe_clock(m, cli_number(records, "running_s"));
     if (mirror_choose_keep(m) != 0)
         return 1;
     if (!m->is_dry_run && begin_run(m, record, identity, is_first) != 0)
@@ -273,6 +281,7 @@ void mirror_close(struct mirror *m)
     free(vs_take(&m->names));
     vs_json_free(vs_take(&m->record));
     mirror_paths_close(&m->paths);
+    mirror_freeze_close(&m->freeze);
     free(vs_take(&m->named.path));
     vs_cleanup_fd(&m->named.fd);
     vs_cleanup_fd(&m->stage);

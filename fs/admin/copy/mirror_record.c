@@ -92,11 +92,11 @@ static int save_record(const char *mount, const char *id, const struct vs_json *
 
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
 {
-    static const char *const kept[] = { "created_s", "completed_s", "verified_s", "damaged" };
-    const char *below = m->named.path + strlen(m->source.library.mount);
+    static const char *const kept[] = { "created_s", "completed_s", "completed_running_s",
+                                        "verified_s", "damaged" };
     struct vs_json *j = m->record = vs_json_object();
 
-    vs_json_set_text(j, "source", below + (*below == '/'));
+    vs_json_set_text(j, "source", mirror_folder(m));
     vs_json_set_text(j, "source_identity", m->mark.source);
     vs_json_set_text(j, "destination", m->target.sources->path);
     vs_json_set_u64(j, "runs", m->mark.runs);
@@ -142,6 +142,7 @@ int mirror_complete(struct mirror *m)
     if (m->target.library.status != NULL && await_metadata_copy(m) != 0)
         return 1;
     vs_json_set_u64(m->record, "completed_s", now_s());
+    vs_json_set_u64(m->record, "completed_running_s", (uint64_t)m->settings.library_running_s);
     if (m->verifies)
         vs_json_set_u64(m->record, "verified_s", now_s());
     return save_record(m->source.library.mount, m->mark.id, m->record);

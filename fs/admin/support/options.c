@@ -165,6 +165,8 @@ static const struct conf_option options[] = {
     { "--set-aside", conf_switch, AT(set_aside),
       "First rename existing metadata to DIR.aside-TIME." },
     { "--dry-run", conf_switch, AT(dry_run), "Report what would be done, and change nothing." },
+    { "--damaged", conf_switch, AT(only_damaged),
+      "Undo only what has happened to the files that raise an alarm.", .command = "undo" },
     { "--since TIME", conf_text, AT(since),
       "An age such as 90s, 5m, 2h or 3d, or a date such as '2026-03-01 14:30' in local time.",
       .required = true },

@@ -145,6 +145,10 @@ static void append_trash(struct row *r, const struct vs_json *trash)
         append(r, ", turned off");
     if (number(trash, "held_files") > 0)
         append(r, "; %llu held", number(trash, "held_files"));
+    if (number(trash, "held_bytes") > 0) {
+        append(r, ", ");
+        append_size(r, number(trash, "held_bytes"));
+    }
 }
 
 static void add_files(struct lines *l, const struct vs_json *status)

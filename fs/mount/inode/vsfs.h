@@ -56,6 +56,7 @@ struct listing_cache;
 struct feed_follow;
 struct mount_lease;
 struct trash_keeper;
+struct trash_alarms;
 
 struct vsfs {
     struct vsfs_options opt;
@@ -91,6 +92,7 @@ struct vsfs {
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */
     struct store_watch *watch;
     struct trash_keeper *trash; /* expires the trash, and makes it yield; may be NULL */
+    struct trash_alarms *trash_alarms;
     /* used if the replicas of the metadata are in other processes */
     struct node_follow *node_follow;
     struct view_report *view_report;

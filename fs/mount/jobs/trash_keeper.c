@@ -7,30 +7,27 @@
 #include "common/base/log.h"
 #include "common/os/min_timeout.h"
 #include "common/os/worker.h"
-#include "fs/mount/inode/inode_table.h"
 #include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/jobs/trash_alarms.h"
+#include "fs/mount/jobs/trash_expiry.h"
+#include "fs/mount/jobs/trash_judge.h"
 #include "fs/mount/jobs/trash_yield.h"
-#include "fs/mount/read/content.h"
-#include "ingest/cut/box_scan_whole.h"
 #include "meta/client/trash_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
 #include "meta/model/trash_op.h"
-#include "meta/names/read_section.h"
 #include "meta/report/nodes_report.h"
 #include <stdlib.h>
 #include <string.h>
 
-#define GATHER_NS      (200 * VS_NS_PER_MS) /* replacements are judged together */
-#define RETRY_NS       (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
-#define POLL_NS        (20 * VS_NS_PER_MS)
-#define REFRESH_NS     (500 * VS_NS_PER_MS)
+#define GATHER_NS  (200 * VS_NS_PER_MS) /* replacements are judged together */
+#define RETRY_NS   (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
+#define POLL_NS    (20 * VS_NS_PER_MS)
+#define REFRESH_NS (500 * VS_NS_PER_MS)
 /* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
-#define SETTLE_NS      (3 * VS_NS_PER_S)
-#define COLLECT_NS     (60 * VS_NS_PER_S)
-#define SCAN_READS_MAX 16
-#define POSTPONED_S    3600 /* until an expiry that was postponed is tried again */
+#define SETTLE_NS  (3 * VS_NS_PER_S)
+#define COLLECT_NS (60 * VS_NS_PER_S)
 
 struct trash_keeper {
     struct vsfs *fs;
@@ -39,18 +36,12 @@ struct trash_keeper {
     _Atomic bool is_stopping;
     _Atomic bool is_space_wanted; /* an upload has found the nodes low on space */
     /* Only the worker uses these. */
-    int64_t expiry_ns; /* of the next look for expired files */
-    bool is_settling;  /* space of purged files may still arrive */
-    uint64_t last_query, last_seq;
-    /* The rules have postponed the expiry of this record, as after a release. */
-    struct {
-        uint64_t seq;
-        uint32_t days;
-        int64_t asked_s;
-    } postponed;
+    int64_t expiry_s; /* of the next look for expired files, by vs_uptime_s() */
+    bool is_settling; /* space of purged files may still arrive */
+    uint64_t last_query;
     struct trash_yield yield;
-    unsigned uptime_reports; /* since the log had `last_seq` */
-    int64_t uptime_report_ns;
+    struct trash_expiry expiry;
+
     pthread_mutex_t lock;  /* guards the rest */
     int64_t due_ns;        /* of the next round */
     uint64_t begun, ended; /* numbers of rounds */
@@ -309,63 +300,11 @@ bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes)
            (space.free_bytes - space.wanted_bytes) / 100 * space.file_bytes_per_100 > bytes;
 }
 
-/* ---- expiry ---- */
+/* ---- time ---- */
 
-/* Say whether the oldest record that expiry has not passed is due, which saves a journal entry. */
-static bool is_expiry_due(struct vsfs *fs, const struct trash_state *s)
+int64_t trash_keeper_running_s(struct trash_keeper *k)
 {
-    struct trash_record t;
-    struct vs_buf page;
-    int r = trash_page_read(fs->meta, TRASH_READ_LOG, s->expire_from - (s->expire_from > 0), &page);
-    struct vs_rd rd = vs_rd_init(page.data, page.len);
-    bool is_due = r == 0 && trash_page_next(&rd, &t) &&
-                  (s->days == 0 || t.time.s <= vsfs_now(fs).s - (int64_t)s->days * TRASH_DAY_S);
-
-    vs_buf_close(&page);
-    return is_due;
-}
-
-/* An entry shows the rules that a day without changes was no outage. */
-static bool is_uptime_report_due(struct trash_keeper *k, const struct trash_state *s)
-{
-    const int64_t now_ns = vs_now_ns(&vs_clock_system);
-
-    if (s->next_seq != k->last_seq) {
-        k->last_seq = s->next_seq;
-        k->uptime_reports = 0;
-    } else if (now_ns < k->uptime_report_ns || k->uptime_reports == TRASH_UPTIME_REPORTS) {
-        return false;
-    } else {
-        k->uptime_reports++;
-    }
-    k->uptime_report_ns = now_ns + (int64_t)TRASH_UPTIME_S * VS_NS_PER_S;
-    return k->uptime_reports > 0;
-}
-
-static bool is_postponed(const struct trash_keeper *k, const struct trash_state *s)
-{
-    return k->postponed.seq == s->expire_from && k->postponed.days == s->days &&
-           llabs(vsfs_now(k->fs).s - k->postponed.asked_s) < POSTPONED_S;
-}
-
-static void keeper_expire(struct trash_keeper *k, const struct trash_state *s)
-{
-    struct ns_answer answer;
-    struct trash_state after;
-
-    if (!is_uptime_report_due(k, s) && (is_postponed(k, s) || !is_expiry_due(k->fs, s)))
-        return;
-    do {
-        if (change(k->fs, trash_op_expire(), &answer) < 0)
-            return;
-        collect_wake(k->fs->collect);
-    } while (!k->is_stopping && trash_has_more(&answer));
-    if (trash_state_read(k->fs->meta, &after) < 0 || after.days == 0 ||
-        !is_expiry_due(k->fs, &after))
-        return;
-    k->postponed.seq = after.expire_from;
-    k->postponed.days = after.days;
-    k->postponed.asked_s = vsfs_now(k->fs).s;
+    return k != NULL ? trash_expiry_running_s(&k->expiry) : -ENODATA;
 }
 
 int trash_keeper_redate(struct vsfs *fs, bool is_confirmed)
@@ -386,60 +325,6 @@ int trash_keeper_redate(struct vsfs *fs, bool is_confirmed)
 
 /* ---- replacements of videos ---- */
 
-struct scan {
-    struct vsfs *fs;
-    struct content *content;
-    unsigned reads;
-    bool has_failed;
-};
-
-static int64_t scan_read(void *arg, uint64_t offset, void *bytes, size_t len)
-{
-    struct scan *s = arg;
-    unsigned section;
-    int64_t n;
-
-    if (s->reads++ >= SCAN_READS_MAX)
-        return -ENOBUFS;
-    section = read_section_enter();
-    n = content_read_wait(s->content, s->fs->reader, offset, bytes, len);
-    read_section_leave(section);
-    s->has_failed = s->has_failed || n < 0;
-    return n;
-}
-
-static bool is_being_written(struct vsfs *fs, uint64_t ino)
-{
-    struct inode *i = inode_find(fs->inodes, ino);
-    bool is = false;
-
-    if (i != NULL) {
-        VS_LOCK_SCOPE(&i->lock);
-        is = i->wfile != NULL;
-    }
-    inode_put(fs->inodes, i);
-    return is;
-}
-
-/* The header of a truncated video still has the whole duration, so its size is checked, too. False:
- * it cannot be judged yet. */
-static bool judge_one(struct vsfs *fs, uint64_t ino)
-{
-    uint64_t whole_bytes = 0;
-    struct scan scan = { .fs = fs };
-    struct ns_attr attr;
-    bool is_ready = !is_being_written(fs, ino) &&
-                    content_load_wait(fs->meta, ino, &scan.content, &attr) == 0 &&
-                    (attr.flags & NS_F_MEDIA_DUE) == 0;
-
-    if (is_ready && attr.content == NS_CONTENT_CHUNKS)
-        whole_bytes = box_scan_whole_bytes(attr.size, scan_read, &scan);
-    content_put(scan.content);
-    if (!is_ready || scan.has_failed)
-        return false;
-    return change(fs, trash_op_judge(ino, attr.version, whole_bytes), NULL) == 0;
-}
-
 /* Uploads that wait for space come first. */
 static void keeper_judge(struct trash_keeper *k)
 {
@@ -449,7 +334,7 @@ static void keeper_judge(struct trash_keeper *k)
     struct vs_rd rd = vs_rd_init(page.data, page.len);
 
     while (vs_rd_left(&rd) >= sizeof(uint64_t) && !k->is_stopping) {
-        is_done = judge_one(k->fs, vs_rd_u64(&rd)) && is_done;
+        is_done = trash_judge_pending(k->fs, vs_rd_u64(&rd)) && is_done;
         VS_LOCK_SCOPE(&k->lock);
         is_done = is_done && !k->has_query;
         if (k->due_ns == 0 || k->has_query)
@@ -462,7 +347,7 @@ static void keeper_judge(struct trash_keeper *k)
 
 /* ---- rounds ---- */
 
-static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused)
+static void keeper_round(struct trash_keeper *k, bool is_refused)
 {
     struct trash_state s;
     bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed;
@@ -479,10 +364,12 @@ static void keeper_round(struct trash_keeper *k, int64_t now_ns, bool is_refused
         return;
     trash_yield_small(&k->yield, &s);
     keeper_judge(k);
-    if (now_ns >= k->expiry_ns || s.days == 0) {
+    if (s.hold_from == TRASH_FROM_MASS)
+        trash_alarms_end_harmless_mass(k->fs->trash_alarms);
+    if (vs_uptime_s() >= k->expiry_s || s.days == 0) {
+        k->expiry_s = vs_uptime_s() + TRASH_KEEPER_INTERVAL_S / 2;
         (void)trash_keeper_redate(k->fs, false);
-        keeper_expire(k, &s);
-        k->expiry_ns = now_ns + TRASH_KEEPER_INTERVAL_S * VS_NS_PER_S / 2;
+        trash_expiry_run(&k->expiry, &s);
     }
 }
 
@@ -507,7 +394,7 @@ static void keeper_run(struct vs_worker *w)
     if (has_query)
         open_writers_respond(k->fs, &k->last_query);
     if (is_due)
-        keeper_round(k, now_ns, is_refused);
+        keeper_round(k, is_refused);
     VS_LOCK_SCOPE(&k->lock);
     vs_worker_wake(w, k->due_ns - vs_now_ns(&vs_clock_system));
 }
@@ -568,6 +455,7 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
         return -ENOMEM;
     k->fs = fs;
     k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
+    trash_expiry_init(&k->expiry, fs, &k->is_stopping);
     pthread_mutex_init(&k->lock, NULL);
     *ret = k;
     vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);

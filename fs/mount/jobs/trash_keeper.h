@@ -35,6 +35,8 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket);
 /* Say whether a file of this size can be stored without making the trash yield. This blocks. */
 bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes);
 
+/* See trash_expiry_running_s(). This blocks. */
+int64_t trash_keeper_running_s(struct trash_keeper *k);
 /* Correct the times of the log if the clock has returned from the future, or if the user has
  * confirmed it. This blocks, and needs no keeper. */
 int trash_keeper_redate(struct vsfs *fs, bool is_confirmed);

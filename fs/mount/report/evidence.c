@@ -7,6 +7,7 @@
 #include "common/os/min_timeout.h"
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
+#include "fs/mount/jobs/trash_alarms.h"
 #include "fs/mount/report/cost.h"
 #include "fs/mount/report/failed_nodes.h"
 #include "fs/mount/report/mirrors.h"
@@ -38,7 +39,7 @@ struct task {
     struct trash_state trash;
     struct trash_library trash_library;
     struct trash_clock trash_clock;
-    char held_in[TRASH_PATH_BYTES_MAX + 1];
+    struct trash_alarm alarm;
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
@@ -135,8 +136,13 @@ static void run_stats(struct timed_call *c)
         t->status = trash_library_read(t->fs->meta, &t->trash_library);
     if (t->status == 0 && t->trash.days > 0)
         t->status = trash_clock_read(t->fs->meta, &t->trash_clock);
-    if (t->status == 0 && t->trash.held_files > 0)
-        t->status = trash_held_in_read(t->fs->meta, t->held_in);
+}
+
+static void run_alarm(struct timed_call *c)
+{
+    struct task *t = task_of(c);
+
+    t->status = trash_alarms_get(t->fs->trash_alarms, TRASH_ALARMS_RECENT, &t->alarm);
 }
 
 static void run_census(struct timed_call *c)
@@ -166,7 +172,7 @@ static void run_details(struct timed_call *c)
     vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
     if (t->stats.brake[0] != '\0')
         vs_json_set_text(j, "brake", t->stats.brake);
-    vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes));
+    vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes, &t->alarm));
     cost_add(fs, j);
     (void)mirrors_add(fs, j);
     t->failed_nodes = failed_nodes_describe(fs);
@@ -186,16 +192,30 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     const bool holds_whole_library = s->hold_from != 0 && s->hold_from < TRASH_FROM_POLICY;
     const int64_t now_s = vsfs_now(t->fs).s;
 
-    f->trash_held_files = s->held_files;
-    f->trash_held_since_s = s->hold_time.s;
+    f->trash_held_files = t->alarm.files;
+    f->trash_held_since_s = t->alarm.since_s;
+    f->trash_quiet_bytes = t->alarm.quiet_bytes;
+    (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
     f->has_trash = s->bytes > 0;
-    f->is_policy_hold = s->hold_from == TRASH_FROM_POLICY;
-    f->is_mass_change = s->hold_from != 0 && !f->is_policy_hold;
-    snprintf(e->held_in, sizeof(e->held_in), "%s", holds_whole_library ? "" : t->held_in);
+    f->is_policy_hold = t->alarm.cause == TRASH_HOLD_POLICY;
+    f->is_mass_change = t->alarm.cause == TRASH_HOLD_MASS;
+    snprintf(e->held_in, sizeof(e->held_in), "%s", holds_whole_library ? "" : t->alarm.folder);
     f->trash_held_in = e->held_in;
     if (trash_clock_is_behind(&t->trash_clock, now_s) &&
         !trash_clock_needs_redating(&t->trash_clock, now_s))
         f->clock_behind_s = t->trash_clock.gap.seen_s - now_s;
+}
+
+/* Set t->alarm. A search that takes too long goes on, and a later status gets its result. */
+static void alarm_finish(struct task *search, int64_t began_ns, struct task *t)
+{
+    struct task done;
+    const int r = task_finish(search, began_ns, EVIDENCE_CENSUS_MS, &done);
+
+    (void)trash_alarms_get(t->fs->trash_alarms, TRASH_ALARMS_LAST, &t->alarm);
+    if (r < 0 && r != -ETIMEDOUT) /* Nothing shows that any of them is harmless. */
+        t->alarm =
+            (struct trash_alarm){ .files = t->trash.held_files, .since_s = t->trash.hold_time.s };
 }
 
 /* Count the chunks and get the details. `t` has the statistics. False: the metadata has stopped
@@ -205,8 +225,14 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
 {
     struct vsfs *fs = t->fs;
     const struct census *c = &t->count.census;
-    int r = task_finish(task_start(&fs->counts, 1, run_census, t), began_ns, EVIDENCE_CENSUS_MS, t);
+    struct task *search = NULL;
+    int r;
 
+    if (t->trash.held_files > 0)
+        search = task_start(&fs->checks, 1, run_alarm, &(struct task){ .fs = fs });
+    r = task_finish(task_start(&fs->counts, 1, run_census, t), began_ns, EVIDENCE_CENSUS_MS, t);
+    if (t->trash.held_files > 0)
+        alarm_finish(search, began_ns, t);
     if (r < 0 && r != -ETIMEDOUT)
         return false;
     if (r == -ETIMEDOUT)

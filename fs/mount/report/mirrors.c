@@ -1,10 +1,14 @@
 /* mirrors: see the header. */
 #include "fs/mount/report/mirrors.h"
+#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/tree/file_info.h"
 #include "meta/client/root_attr.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+#define CATCH_UP_S     3600
+#define MISSED_NIGHT_S (INT64_C(2) * 86400) /* of running time, in which a run has been missed */
 
 static uint64_t created_ns(const struct ns_attr *attr)
 {
@@ -42,14 +46,30 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
     return r;
 }
 
-static bool is_overdue(const struct vs_json *record, uint64_t now_s)
+/* After a holiday the nightly run catches up soon, and nothing has changed meanwhile. */
+static bool was_switched_off(struct vsfs *fs, const struct vs_json *record, uint64_t due_s)
 {
+    const int64_t mounted_s = (vs_now_ns(fs->clock) - fs->started_ns) / VS_NS_PER_S;
+    const bool was_due_at_start = (uint64_t)(vsfs_now(fs).s - mounted_s) > due_s;
+    uint64_t running_s;
+
+    if (mounted_s >= CATCH_UP_S || !was_due_at_start ||
+        vs_json_get_u64(record, "completed_running_s", &running_s) < 0)
+        return false;
+    return trash_keeper_running_s(fs->trash) - MISSED_NIGHT_S < (int64_t)running_s;
+}
+
+static bool is_overdue(struct vsfs *fs, const struct vs_json *record)
+{
+    const uint64_t now_s = (uint64_t)vsfs_now(fs).s;
     uint64_t since_s = 0, overdue_s = 0;
 
     if (vs_json_get_u64(record, "completed_s", &since_s) < 0)
         (void)vs_json_get_u64(record, "created_s", &since_s);
     (void)vs_json_get_u64(record, "overdue_s", &overdue_s);
-    return overdue_s > 0 && now_s > since_s && now_s - since_s > overdue_s;
+    if (overdue_s == 0 || now_s <= since_s || now_s - since_s <= overdue_s)
+        return false;
+    return !was_switched_off(fs, record, since_s + overdue_s);
 }
 
 /* `rsync -X` carries records into other libraries, where they must not count. */
@@ -66,7 +86,7 @@ static int add_record(struct vsfs *fs, const char *name, struct vs_json *list)
         const char *source = vs_json_get_text(record, "source_identity");
 
         vs_json_set_text(record, "id", name + strlen(MIRRORS_XATTR_PREFIX));
-        vs_json_set_bool(record, "overdue", is_overdue(record, (uint64_t)vsfs_now(fs).s));
+        vs_json_set_bool(record, "overdue", is_overdue(fs, record));
         if (source != NULL && strncmp(source, root, strcspn(root, "-") + 1) == 0)
             vs_json_add(list, record);
         else

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/safe.h"
@@ -188,8 +189,12 @@ static int xattr_mirrors(struct vsfs *fs, struct vs_buf *ret)
 {
     struct vs_json *j = vs_json_object();
     const int r = mirrors_add(fs, j);
-    VS_AUTO_FREE char *text = vs_json_print(j, false);
+    const int64_t running_s = trash_keeper_running_s(fs->trash);
+    VS_AUTO_FREE char *text = NULL;
 
+    if (running_s >= 0)
+        vs_json_set_u64(j, "running_s", (uint64_t)running_s);
+    text = vs_json_print(j, false);
     vs_json_free(j);
     return r < 0 ? r : text == NULL ? -ENOMEM : xattr_text(ret, text);
 }

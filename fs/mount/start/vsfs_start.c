@@ -15,6 +15,7 @@
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/jobs/store_watch.h"
+#include "fs/mount/jobs/trash_alarms.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/jobs/view_report.h"
 #include "fs/mount/peers/mount_id.h"
@@ -201,6 +202,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = vsfs_start_listing_cache(fs);
     if (r == 0)
         r = provisional_new(&fs->provisional, fs->inodes);
+    if (r == 0)
+        r = trash_alarms_new(&fs->trash_alarms, fs);
     if (r == 0 && !fs->is_viewer)
         r = trash_keeper_start(&fs->trash, fs);
     if (r == 0)
@@ -391,6 +394,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     checkpoints_stop(fs->checkpoints);
     store_set_hurry(&fs->stores);
     repacker_stop(vs_take(&fs->repacker));
+    trash_alarms_stop(fs->trash_alarms);
     timed_calls_end(&fs->counts);
     census_keeper_stop(fs->census);
     timed_calls_end(&fs->checks);
@@ -419,6 +423,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     checkpoints_free(fs->checkpoints);
     upload_env_free(fs->uploads);
     trash_keeper_free(fs->trash);
+    trash_alarms_free(fs->trash_alarms);
     cutter_stop(fs->cutter);
     disk_cache_stop(fs->probes);
     disk_cache_stop(fs->disk); /* what it cannot answer any more goes to the stores */

@@ -19,6 +19,7 @@ enum trash_verb {
     TRASH_POLICY = 7,
     TRASH_DISCARD = 8, /* delete a name whose file was exported, past the trash */
     TRASH_CLOCK = 9,   /* the present time is right, although the log has later ones */
+    TRASH_EXPECT = 10, /* a mirror is about to delete this file, as its source has */
 };
 
 struct trash_request {
@@ -27,7 +28,7 @@ struct trash_request {
     union {
         int64_t since_s;   /* UNDO */
         uint64_t first_id; /* RESTORE: see id_count */
-        uint64_t inode;    /* DISCARD: what `path` must lead to */
+        uint64_t inode;    /* DISCARD: what `path` must lead to; EXPECT: the file */
     };
     union {
         uint32_t since_ns; /* UNDO */

@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
+#include "fs/mount/jobs/trash_alarms.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/snapshot/names.h"
 #include "fs/mount/trash/plan.h"
@@ -13,7 +14,13 @@
 
 #define TRASH_FORMAT 3 /* the cluster format that has added the trash */
 
-struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes)
+static const char *cause_text(enum trash_hold cause)
+{
+    return cause >= TRASH_HOLD_MASS ? trash_hold_text(cause) : "damaged_replacement";
+}
+
+struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes,
+                                 const struct trash_alarm *alarm)
 {
     struct vs_json *j = vs_json_object();
 
@@ -25,10 +32,8 @@ struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_byt
     vs_json_set_u64(j, "held_bytes", s->held_bytes);
     if (s->held_files == 0)
         return j;
-    vs_json_set_text(j, "hold",
-                     s->hold_from == TRASH_FROM_POLICY ? "policy"
-                     : s->hold_from != 0               ? "mass_change"
-                                                       : "damaged_replacement");
+    vs_json_set_text(j, "hold", cause_text(alarm->held_cause));
+    vs_json_set_u64(j, "alarm_files", alarm->files);
     vs_json_set_u64(j, "held_since_s", (uint64_t)s->hold_time.s);
     return j;
 }
@@ -93,6 +98,13 @@ static void run_list(struct plan *p, struct vs_json *response)
             vs_json_set_text(j, "snapshot", snapshot);
         if (hold != TRASH_HOLD_NONE)
             vs_json_set_text(j, "hold", trash_hold_text(hold));
+        if (hold != TRASH_HOLD_NONE && trash_alarms_include(p->fs->trash_alarms, t->seq)) {
+            const bool is_mass = (t->flags & TRASH_F_MASS) != 0;
+
+            vs_json_set_text(j, "alarm", cause_text(is_mass ? TRASH_HOLD_MASS : hold));
+            vs_json_set_u64(j, "inode", t->ino);
+            vs_json_set_u64(j, "time_ns", t->time.ns);
+        }
         vs_json_add(list, j);
     }
     vs_json_set(response, "entries", list);
@@ -230,6 +242,8 @@ static int run_release(struct plan *p, struct vs_json *response, char *why)
         return vs_explain(-EINVAL, why,
                           "this hold covers the whole library; run `vstackfs trash release` "
                           "without a path");
+    if (p->path_len > 0) /* If this fails, equal files elsewhere need a release of their own. */
+        (void)trash_alarms_note_release(p->fs->trash_alarms, p->q->path);
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
         if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !plan_covers(p, &t->place))
             ends_mass_hold = false; /* Another mass change stays held. */
@@ -376,7 +390,7 @@ static int request_check(const struct plan *p, char *why)
     const bool is_read = q->verb == TRASH_LIST || (is_setting && q->days < 0) ||
                          (q->verb <= TRASH_UNDO && q->is_dry_run);
 
-    if (q->verb < TRASH_LIST || q->verb > TRASH_CLOCK || q->since_ns >= VS_NS_PER_S ||
+    if (q->verb < TRASH_LIST || q->verb > TRASH_EXPECT || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
         return vs_explain(-EINVAL, why, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
@@ -406,6 +420,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
         return run_policy(p, response, why);
     case TRASH_DISCARD:
         return run_discard(p);
+    case TRASH_EXPECT:
+        return change(p->fs, trash_op_expect(p->q->inode), NULL);
     case TRASH_CLOCK:
         return trash_keeper_redate(p->fs, true);
     default:
@@ -416,6 +432,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES])
 {
+    const bool is_for_one_file = q->verb == TRASH_DISCARD || q->verb == TRASH_EXPECT;
+    struct trash_alarm alarm;
     struct plan p;
     struct trash_library library;
     int r;
@@ -427,15 +445,20 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
         r = trash_keeper_redate(fs, false);
     if (r == 0)
         r = q->verb >= TRASH_EMPTY ? trash_state_read(fs->meta, &p.state) : plan_open(&p);
+    if (r == 0 && q->verb == TRASH_LIST)
+        r = trash_alarms_get(fs->trash_alarms, TRASH_ALARMS_FRESH, &alarm);
     if (r == 0)
         r = run_verb(&p, response, why);
+    if (r == 0 && q->verb != TRASH_LIST)
+        r = trash_alarms_get(fs->trash_alarms,
+                             is_for_one_file ? TRASH_ALARMS_LAST : TRASH_ALARMS_FRESH, &alarm);
     if (r == 0)
         r = p.list.error < 0 ? p.list.error : trash_state_read(fs->meta, &p.state);
     if (r == 0)
         r = trash_library_read(fs->meta, &library);
     if (r == 0)
-        vs_json_set(response, "trash", trash_state_json(&p.state, library.small_bytes));
-    if (r == 0 && q->verb >= TRASH_RELEASE && q->verb != TRASH_DISCARD)
+        vs_json_set(response, "trash", trash_state_json(&p.state, library.small_bytes, &alarm));
+    if (r == 0 && q->verb != TRASH_LIST && !is_for_one_file)
         trash_keeper_wake(fs->trash);
     if (r < 0 && why[0] == '\0')
         vs_why_printf(why, "%s; see `vstackfs status`, then run the command again", vs_err_text(r));

@@ -13,6 +13,7 @@
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/trash/request.h"
 #include "meta/client/trash_index.h"
+#include "meta/model/trash_alarm.h"
 
 struct trash_caller {
     uint32_t uid, gid;
@@ -27,6 +28,7 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES]);
 
 /* Make the member `trash` of the status. */
-struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes);
+struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_bytes,
+                                 const struct trash_alarm *alarm);
 
 #endif

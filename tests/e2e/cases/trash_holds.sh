@@ -13,6 +13,8 @@ ffmpeg -nostdin -v error -i "$sample" -vn -c:a pcm_s16le "$WORK/sound.mkv"
 ffmpeg -nostdin -v error -i "$sample" -c copy "$WORK/good.mp4"
 make_bytes "$WORK/noise" 100000
 for name in good shorter truncated sound noise emptied; do cp "$sample" "$MNT/$name.mkv"; done
+# Only settled videos that the library has nowhere else raise an alarm.
+touch -d '2 hours ago' "$MNT"/*.mkv
 truncate -s 70000 "$WORK/short.mkv" # Smaller files are not examined.
 described
 
@@ -42,6 +44,7 @@ trash_is "$HOLDS" "\"$held\""
 trash restore "$MNT/shorter.mkv" >/dev/null
 same "$sample" "$MNT/shorter (2).mkv"
 equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.released, .trash.held_files]')" '[1,3]'
+rm "$MNT/shorter (2).mkv"
 cured_at_once trash_hold release
 await "$PATIENCE_S" status_is .state ok
 

@@ -26,13 +26,13 @@ oldest=0
 for day in $(seq 0 29); do
     [ "$day" -ne 12 ] || vs_umount
     [ "$day" -lt 12 ] || [ "$day" -gt 13 ] || continue
-    set_clock $((day * 24))
+    set_clock $((day * 24)) $((day * 24))
     [ "$day" -ne 14 ] || mount_with_clock "${disks[@]}"
     # The recorder keeps two days, and deletes the rest once a day.
     for (( ; oldest < day - 2; oldest++)); do rm -rf "$MNT/camera/$oldest"; done
     mkdir "$MNT/camera/$day"
     for hour in 0 6 12 18; do
-        set_clock $((day * 24 + hour))
+        set_clock $((day * 24 + hour)) $((day * 24 + hour))
         cp -r "$WORK/clips" "$MNT/camera/$day/$hour"
     done
     cp "$WORK/clips/1.ts" "$MNT/downloads/$day.mkv"

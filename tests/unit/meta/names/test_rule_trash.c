@@ -27,6 +27,21 @@ static int op(struct nsf *f, enum trash_op what, uint64_t count)
     return nsf_do(f, &e);
 }
 
+/* Let time pass while a mount runs, and reports each day. */
+static void run_for(struct nsf *f, int64_t seconds)
+{
+    const int64_t end_s = f->now.s + seconds;
+
+    for (;;) {
+        do
+            assert_int_equal(op(f, TRASH_OP_EXPIRE, (uint64_t)f->now.s), 0);
+        while (f->answer.first != 0);
+        if (f->now.s >= end_s)
+            return;
+        f->now.s = end_s - f->now.s > TRASH_DAY_S ? f->now.s + TRASH_DAY_S : end_s;
+    }
+}
+
 static struct nsf *with_trash(void **state)
 {
     struct nsf *f = *state;
@@ -88,12 +103,10 @@ static void a_file_expires_after_the_retention(void **state)
 
     f->now.s += TRASH_DAY_S;
     second = deleted_file(f, "second");
-    f->now.s += 6 * TRASH_DAY_S - 100;
-    assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
+    run_for(f, 6 * TRASH_DAY_S - 100);
     assert_true(exists(f, first));
     assert_int_equal(nsf_stats(f).released_waiting, 0);
-    f->now.s += 200;
-    assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
+    run_for(f, 200);
     assert_false(exists(f, first));
     assert_true(exists(f, second));
     assert_int_equal(nsf_stats(f).released_waiting, 1);
@@ -190,16 +203,12 @@ static void a_recorder_that_deletes_a_day_at_once_is_not_unusual(void **state)
     clips(f, 3, false);
     clips(f, 4, false);
     assert_int_equal(state_of(f).held_files, 72);
-    f->now.s += 30 * TRASH_DAY_S;
-    do
-        assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
-    while (f->answer.first != 0);
+    run_for(f, 30 * TRASH_DAY_S);
     assert_int_equal(state_of(f).files, 72);
     assert_int_equal(op(f, TRASH_OP_RELEASE, 0), 0);
-    assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
+    run_for(f, 0);
     assert_int_equal(state_of(f).files, 72);
-    f->now.s += 7 * TRASH_DAY_S;
-    assert_int_equal(op(f, TRASH_OP_EXPIRE, 0), 0);
+    run_for(f, 7 * TRASH_DAY_S);
     assert_int_equal(state_of(f).files, 0);
 }
 

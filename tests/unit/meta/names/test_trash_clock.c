@@ -17,6 +17,8 @@
 
 #define START_S INT64_C(1800000000)
 
+static int64_t running_s;
+
 static void apply(struct nsf *f, struct ns_entry e)
 {
     do
@@ -31,6 +33,7 @@ static void set_day(struct nsf *f, int64_t day)
 
 static struct nsf *with_trash(void **state)
 {
+    running_s = 1;
     set_day(*state, 0);
     apply(*state, trash_op_init(7));
     return *state;
@@ -44,7 +47,7 @@ static void delete_new_file(struct nsf *f, uint64_t dir)
     assert_int_equal(nsf_forget(f, (uint64_t)ino), 0);
 }
 
-/* Let the trash expire on this day, and return its files. */
+/* Set the clock to this day, let the trash expire, and return its files. */
 static uint64_t files_on(struct nsf *f, int64_t day)
 {
     struct ns_key key = ns_key(NS_T_TRASH);
@@ -52,9 +55,76 @@ static uint64_t files_on(struct nsf *f, int64_t day)
 
     set_day(f, day);
     apply(f, trash_op_redate(false));
-    apply(f, trash_op_expire());
+    apply(f, trash_op_expire(running_s, INT64_MAX));
     assert_int_equal(ns_read_record(f->kv, &key, NULL, &s), 0);
     return s.files;
+}
+
+/* The same after a mount has run until that day. */
+static uint64_t files_after(struct nsf *f, int64_t last_day)
+{
+    int64_t day = (f->now.s - START_S) / TRASH_DAY_S;
+    uint64_t files = files_on(f, day);
+
+    while (day < last_day) {
+        running_s += TRASH_DAY_S;
+        files = files_on(f, ++day);
+    }
+    return files;
+}
+
+static void no_jump_expires_anything_within_a_day_of_running_time(void **state)
+{
+    struct nsf *f = with_trash(state);
+
+    delete_new_file(f, NS_INO_ROOT);
+    assert_int_equal(files_after(f, 5), 1);
+    for (int64_t day = 8; day < 40000; day *= 2) {
+        running_s += 3600;
+        assert_int_equal(files_on(f, day), 1);
+    }
+}
+
+static void a_slow_clock_that_no_mount_has_reported_expires_nothing(void **state)
+{
+    struct nsf *f = with_trash(state);
+
+    assert_int_equal(files_after(f, 2), 0);
+    running_s += INT64_C(20) * TRASH_DAY_S;
+    delete_new_file(f, NS_INO_ROOT);
+    assert_int_equal(files_on(f, 22), 1);
+    assert_int_equal(files_after(f, 24), 0);
+}
+
+static void format_9_still_expires_by_the_wall_clock(void **state)
+{
+    struct nsf *f = with_trash(state);
+
+    f->format = TRASH_GUARD_FORMAT;
+    delete_new_file(f, NS_INO_ROOT);
+    assert_int_equal(files_on(f, 100), 1);
+    assert_int_equal(files_on(f, 108), 0);
+}
+
+static void a_hold_without_an_alarm_keeps_only_the_records_of_its_paths(void **state)
+{
+    struct nsf *f = with_trash(state);
+    const uint64_t dir = (uint64_t)nsf_mkdir(f, NS_INO_ROOT, "archive");
+    const uint64_t removal_seq = 4, rmdir_seq = 7;
+
+    assert_int_equal(nsf_setxattr(f, dir, TRASH_POLICY_XATTR, "hold", 0), 0);
+    delete_new_file(f, dir);
+    delete_new_file(f, NS_INO_ROOT);
+    assert_int_equal(nsf_rmdir(f, NS_INO_ROOT, "archive"), 0);
+    assert_int_equal(files_after(f, 9), 1);
+    for (uint64_t seq = removal_seq; seq <= rmdir_seq; seq++) {
+        const struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, seq);
+        struct vs_buf value = { 0 };
+
+        assert_int_equal(kv_get(f->kv, key.b, key.len, &value) == 0,
+                         seq == removal_seq || seq == rmdir_seq);
+        vs_buf_close(&value);
+    }
 }
 
 static void a_clock_that_was_ahead_expires_nothing_and_blocks_nothing(void **state)
@@ -66,10 +136,10 @@ static void a_clock_that_was_ahead_expires_nothing_and_blocks_nothing(void **sta
     assert_int_equal(files_on(f, 365), 1);
     for (unsigned n = 0; n < many; n++)
         delete_new_file(f, NS_INO_ROOT);
-    assert_int_equal(files_on(f, 371), 1 + many);
+    assert_int_equal(files_after(f, 371), 1 + many);
     assert_int_equal(files_on(f, 6), 1 + many);
-    assert_int_equal(files_on(f, 12), many);
-    assert_int_equal(files_on(f, 14), 0);
+    assert_int_equal(files_after(f, 12), many);
+    assert_int_equal(files_after(f, 14), 0);
 }
 
 static void what_is_deleted_while_the_clock_is_behind_gets_its_retention(void **state)
@@ -79,7 +149,7 @@ static void what_is_deleted_while_the_clock_is_behind_gets_its_retention(void **
     set_day(f, -3650);
     delete_new_file(f, NS_INO_ROOT);
     assert_int_equal(files_on(f, 6), 1);
-    assert_int_equal(files_on(f, 8), 0);
+    assert_int_equal(files_after(f, 8), 0);
 }
 
 static void a_real_pause_only_delays_the_expiry(void **state)
@@ -88,7 +158,8 @@ static void a_real_pause_only_delays_the_expiry(void **state)
 
     delete_new_file(f, NS_INO_ROOT);
     assert_int_equal(files_on(f, 100), 1);
-    assert_int_equal(files_on(f, 108), 0);
+    assert_int_equal(files_after(f, 106), 1);
+    assert_int_equal(files_after(f, 108), 0);
 }
 
 static void a_release_begins_the_retention(void **state)
@@ -101,8 +172,8 @@ static void a_release_begins_the_retention(void **state)
     delete_new_file(f, dir);
     assert_int_equal(files_on(f, 20), 1);
     apply(f, trash_op_release(removal_seq));
-    assert_int_equal(files_on(f, 26), 1);
-    assert_int_equal(files_on(f, 28), 0);
+    assert_int_equal(files_after(f, 26), 1);
+    assert_int_equal(files_after(f, 28), 0);
 }
 
 static void the_archives_of_an_older_format_are_found(void **state)
@@ -132,6 +203,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         NSF_TEST(a_clock_that_was_ahead_expires_nothing_and_blocks_nothing),
         NSF_TEST(what_is_deleted_while_the_clock_is_behind_gets_its_retention),
+        NSF_TEST(no_jump_expires_anything_within_a_day_of_running_time),
+        NSF_TEST(a_slow_clock_that_no_mount_has_reported_expires_nothing),
+        NSF_TEST(format_9_still_expires_by_the_wall_clock),
+        NSF_TEST(a_hold_without_an_alarm_keeps_only_the_records_of_its_paths),
         NSF_TEST(a_real_pause_only_delays_the_expiry),
         NSF_TEST(a_release_begins_the_retention),
         NSF_TEST(the_archives_of_an_older_format_are_found),

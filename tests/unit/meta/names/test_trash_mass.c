@@ -66,7 +66,7 @@ static void idle(struct nsf *f, unsigned days)
 {
     for (unsigned n = 0; n < days * 4; n++) {
         f->now.s += 6 * HOUR_S;
-        op(f, TRASH_OP_EXPIRE, 0);
+        op(f, TRASH_OP_EXPIRE, (uint64_t)f->now.s);
     }
 }
 
