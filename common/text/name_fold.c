@@ -50,3 +50,8 @@ void name_fold(const char *text, char ret[NAME_FOLD_BYTES])
     }
     ret[len] = '\0';
 }
+
+uint32_t name_fold_upper(uint32_t code)
+{
+    return (uint32_t)utf8proc_toupper((utf8proc_int32_t)code);
+}

@@ -4,10 +4,15 @@
 #ifndef VS_COMMON_TEXT_NAME_FOLD_H
 #define VS_COMMON_TEXT_NAME_FOLD_H
 
+#include <stdint.h>
+
 #define NAME_FOLD_BYTES 1024 /* a longer result is truncated */
 
 /* Fold case and compatibility forms (NFKD), and remove accents. Bytes that are not UTF-8 are read
  * as Latin-1. */
 void name_fold(const char *text, char ret[NAME_FOLD_BYTES]);
+
+/* Return the upper case of a code point, by which exFAT and NTFS compare names. */
+uint32_t name_fold_upper(uint32_t code);
 
 #endif

@@ -11,5 +11,11 @@ mount -o loop /tmp/disk.img /mnt/disk
 # shellcheck source=tests/e2e/card_lib.sh
 . "$WORK/card_lib.sh"
 card_round_trip /mnt/card /mnt/videos /tmp
+mkdir /mnt/videos/large
+truncate -s 4G /mnt/videos/large/video.mkv
+echo small >"/mnt/videos/large/why?."
+if "$VSTACKFS" export --move /mnt/videos/large /mnt/card >/tmp/said; then exit 1; fi
+grep 'video.mkv: left: .* 4 GiB' /tmp/said
+[ "$(ls /mnt/videos/large) $(cat /mnt/card/why__)" = "video.mkv small" ]
 "$VSTACKFS" umount /mnt/videos
 echo "all is well"

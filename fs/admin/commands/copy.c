@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/copy/probe.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/admin/terminal/lines.h"
 #include "meta/report/tolerance_report.h"
@@ -106,6 +107,16 @@ static const char *unprotected_text(const struct copy *c)
                : "files that have moved: the disks have no redundancy of their own";
 }
 
+static struct vs_json *limits_json(const struct copy *c)
+{
+    struct vs_json *j = vs_json_object();
+
+    for (const struct copy_limit_name *n = copy_limit_names; n->key != NULL; n++)
+        if (copy_any_has_limit(c, n->limit))
+            vs_json_set_text(j, n->key, n->text);
+    return j;
+}
+
 static int print_json(struct command *m, bool is_complete)
 {
     static const char *const keys[] = { "left", "renamed", "skipped", "damaged" };
@@ -121,6 +132,7 @@ static int print_json(struct command *m, bool is_complete)
     vs_json_set_u64(j, "available_bytes", m->capacity);
     vs_json_set_u64(j, "estimated_s", estimate_seconds(c));
     vs_json_set_text(j, "unprotected", unprotected_text(c));
+    vs_json_set(j, "not_kept", limits_json(c));
     vs_json_set_u64(j, "copied", c->copied);
     vs_json_set_u64(j, "identical", c->identical);
     vs_json_set_u64(j, "deleted", c->deleted);
@@ -189,6 +201,10 @@ static int check_before_start(struct command *m)
 
     for (unsigned d = 0; d < c->destination_count; d++) {
         is_in_place |= c->destinations[d].is_in_place;
+        if (c->destinations[d].is_read_only && c->destination_count == 1 && c->needed_bytes > 0)
+            return cli_fail("%s: it is read-only; mount it for writing. If it has NTFS, shut "
+                            "Windows down fully first",
+                            c->destinations[d].path);
         if (copy_confirm_system_disk(&c->destinations[d], m->args->yes || m->args->dry_run) != 0)
             return 1;
     }
@@ -244,10 +260,14 @@ static int run(const struct cli_args *a, enum task task, struct vs_json **ret_re
     for (unsigned i = 0; i < COPY_EVENTS; i++)
         m.events[i] = vs_json_array();
     code = copy_open_roots(&m.copy, a->rest, (unsigned)a->rest_count);
+    if (code == 0 && task == TASK_EXPORT)
+        copy_probe_export(&m.copy);
     code = code != 0 ? code : copy_scan(&m.copy);
     if (code == 0) {
         bool has_started;
 
+        if (a->dry_run)
+            copy_report_planned_names(&m.copy);
         m.capacity = copy_capacity(&m.copy);
         code = check_before_start(&m);
         has_started = code == 0 && !a->dry_run;

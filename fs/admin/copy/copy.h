@@ -13,6 +13,7 @@
 #include "common/base/table.h"
 #include "fs/admin/copy/library.h"
 #include "fs/admin/copy/mirror_staged.h"
+#include "fs/admin/copy/portable.h"
 #include "fs/admin/copy/rules.h"
 #include "fs/admin/copy/volume.h"
 #include <pthread.h>
@@ -25,6 +26,9 @@ struct copy_root {
     dev_t device;
     uint64_t pool;    /* see struct device_identity */
     bool is_in_place; /* see struct copy_lane */
+    /* Of a destination of an export; see fs/admin/copy/probe.h. */
+    unsigned limits; /* enum copy_limit */
+    bool is_read_only;
     /* Of a source that is in place: what deleting its files cannot free, and what was deleted. */
     uint64_t shared_bytes;
     _Atomic uint64_t deleted_bytes;
@@ -50,6 +54,7 @@ struct copy_entry {
     uint64_t made_on;   /* of a directory: the destinations where it is ready, as bits */
     const char *name;   /* the end of `path` */
     const char *staged; /* its name in MIRROR_STAGED_PATH, if the source has it there; or NULL */
+    char *windows_path; /* its path in destinations with COPY_WINDOWS_NAMES, or NULL */
     UT_hash_handle hh, by_path;
     char path[]; /* relative to its root */
 };
@@ -57,7 +62,7 @@ struct copy_entry {
 enum copy_event {
     COPY_LEFT,    /* It failed, and the source is still there. */
     COPY_RENAMED, /* It was stored under another name. */
-    COPY_SKIPPED, /* It belongs to V-Stack, or to the source's file system. */
+    COPY_SKIPPED, /* It belongs to V-Stack, or to the source's kind of file system. */
     COPY_DAMAGED, /* A mirror knows that this copy is damaged. It is copied all the same. */
     COPY_EVENTS,
 };
@@ -100,6 +105,10 @@ uint64_t copy_capacity(const struct copy *c);
  * unless `is_confirmed`. Returns the exit code. */
 int copy_confirm_system_disk(const struct copy_root *root, bool is_confirmed);
 
+/* For a dry run: report the names that the limits of a destination would change. */
+void copy_report_planned_names(struct copy *c);
+bool copy_any_has_limit(const struct copy *c, enum copy_limit limit);
+
 /* ---- between the parts of the engine ---- */
 
 void copy_report(struct copy *c, enum copy_event event, const struct copy_entry *e,
@@ -108,6 +117,15 @@ void copy_report(struct copy *c, enum copy_event event, const struct copy_entry 
 const char *copy_boundary(const struct copy *c, int parent, int fd, enum copy_event *ret_event);
 /* Return the bytes that an export may still write there. */
 uint64_t copy_free_bytes(const struct copy_root *root);
+
+/* Exclude the entries that no destination can hold, and choose `windows_path`. -ENOMEM. */
+int copy_adapt(struct copy *c);
+bool copy_has_limit(const struct copy_root *root, enum copy_limit limit);
+bool copy_can_hold(const struct copy_root *root, const struct copy_entry *e);
+/* Return the name that an entry gets in a destination, unless another file has it. */
+const char *copy_stored_name(const struct copy_root *root, const struct copy_entry *e);
+/* Open the copy of a directory, as copy_open_directory() does. */
+int copy_open_stored(const struct copy_root *root, const struct copy_entry *dir, bool syncs);
 
 /* Create a directory and its parents in a destination. Returns a descriptor. */
 int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destination,

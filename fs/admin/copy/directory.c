@@ -16,7 +16,7 @@ static int fail(int error, char why[VS_WHY_BYTES], const struct copy_entry *dir)
 }
 
 static int create(const struct copy *c, const struct copy_entry *dir, int source,
-                  const struct stat *st, int parent)
+                  const struct stat *st, int parent, const char *name)
 {
     char temporary[COPY_NAME_BYTES], why[VS_WHY_BYTES];
     struct stat writable = *st;
@@ -33,7 +33,7 @@ static int create(const struct copy *c, const struct copy_entry *dir, int source
     writable.st_mode |= S_IRWXU;
     if (r == 0 || r == -EOPNOTSUPP) {
         (void)copy_attributes(source, &writable, fd, why);
-        r = copy_rename(parent, temporary, dir->name);
+        r = copy_rename(parent, temporary, name);
     }
     if (r < 0)
         (void)unlinkat(parent, temporary, AT_REMOVEDIR);
@@ -44,10 +44,11 @@ static int create(const struct copy *c, const struct copy_entry *dir, int source
 static int prepare(struct copy *c, const struct copy_entry *dir, unsigned destination,
                    char why[VS_WHY_BYTES])
 {
+    const struct copy_root *root = &c->destinations[destination];
+    const char *name = copy_stored_name(root, dir);
     VS_AUTO_FD int source = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
-    VS_AUTO_FD int parent =
-        copy_open_directory(c->destinations[destination].fd, dir->parent->path, false);
-    VS_AUTO_FD int fd = parent < 0 ? parent : copy_open_directory(parent, dir->name, false);
+    VS_AUTO_FD int parent = copy_open_stored(root, dir->parent, false);
+    VS_AUTO_FD int fd = parent < 0 ? parent : copy_open_directory(parent, name, false);
     struct stat theirs, ours;
     enum copy_event event;
     const char *obstacle;
@@ -55,15 +56,28 @@ static int prepare(struct copy *c, const struct copy_entry *dir, unsigned destin
     if (source < 0 || fstat(source, &theirs) < 0)
         return fail(source < 0 ? source : -errno, why, dir);
     if (fd == -ENOENT && parent >= 0) {
-        const int r = create(c, dir, source, &theirs, parent);
+        const int r = create(c, dir, source, &theirs, parent, name);
 
-        fd = r < 0 && r != -EEXIST ? r : copy_open_directory(parent, dir->name, false);
+        fd = r < 0 && r != -EEXIST ? r : copy_open_directory(parent, name, false);
     }
     if (fd < 0 || fstat(fd, &ours) < 0)
         return fail(fd < 0 ? fd : -errno, why, dir);
     obstacle = copy_boundary(c, parent, fd, &event);
     if (obstacle != NULL)
         return vs_explain(-EEXIST, why, "%s is %s in the destination", dir->path, obstacle);
+    if (strcmp(name, dir->name) != 0)
+        copy_report(c, COPY_RENAMED, dir, name);
+    if (copy_has_limit(root, COPY_NO_MODES)) {
+        const bool is_exposed =
+            copy_directory_is_wider(&theirs, &ours) || copy_acl_is_missing(source, fd);
+
+        if (is_exposed && c->deletes_source)
+            return vs_explain(
+                -EACCES, why,
+                "the destination cannot keep the directory %s private; export it without --move",
+                dir->path);
+        return 0;
+    }
     if (copy_directory_is_wider(&theirs, &ours) ||
         ((ours.st_mode & 077) != 0 && copy_acl_is_missing(source, fd)))
         return vs_explain(-EACCES, why,
@@ -90,15 +104,26 @@ int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destina
             return r;
         top->made_on |= bit;
     }
-    r = copy_open_directory(c->destinations[destination].fd, dir->path, false);
+    r = copy_open_stored(&c->destinations[destination], dir, false);
     return r < 0 ? fail(r, why, dir) : r;
+}
+
+/* On a file system without modes, a missing attribute matters only if the source is deleted. */
+static int finish_without_modes(const struct copy *c, int source, const struct stat *st, int fd,
+                                char why[VS_WHY_BYTES])
+{
+    if (copy_is_unfinished(fd, NULL)) {
+        copy_accepted_attributes(source, st, fd);
+        (void)copy_mark_finished(fd);
+    }
+    return c->deletes_source ? copy_xattrs_merge(source, fd, why) : 0;
 }
 
 /* Returns 1 if the destination has the directory. It gets the attributes of the first source. */
 static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
                   char why[VS_WHY_BYTES])
 {
-    VS_AUTO_FD int fd = copy_open_directory(c->destinations[destination].fd, dir->path, false);
+    VS_AUTO_FD int fd = copy_open_stored(&c->destinations[destination], dir, false);
     VS_AUTO_FD int source = -1, synced = -1;
     const struct copy_entry *first = dir;
     struct stat st;
@@ -111,8 +136,10 @@ static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
         return vs_explain(-EIO, why, "it can no longer be read");
     while (first->earlier != NULL && S_ISDIR(first->earlier->mode))
         first = first->earlier;
-    if (first == dir && copy_is_unfinished(fd, NULL)) {
-        st.st_mtim = dir->mtime;
+    st.st_mtim = dir->mtime;
+    if (copy_has_limit(&c->destinations[destination], COPY_NO_MODES)) {
+        r = finish_without_modes(c, source, &st, fd, why);
+    } else if (first == dir && copy_is_unfinished(fd, NULL)) {
         r = copy_attributes(source, &st, fd, why);
         if (r == 0 && (r = copy_mark_finished(fd)) < 0)
             return fail(r, why, dir);
@@ -123,7 +150,7 @@ static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
         copy_report(c, COPY_SKIPPED, dir, why);
     if (r < 0)
         return r;
-    synced = copy_open_directory(c->destinations[destination].fd, dir->path, true);
+    synced = copy_open_stored(&c->destinations[destination], dir, true);
     return synced < 0 ? fail(synced, why, dir) : 1;
 }
 
@@ -158,7 +185,8 @@ int copy_directory_top(struct copy *c)
     int code = 0;
 
     for (unsigned d = 0; code == 0 && c->sources->is_mirror && d < c->destination_count; d++)
-        code = copy_top(c, c->sources, &c->destinations[d]);
+        if (!copy_has_limit(&c->destinations[d], COPY_NO_MODES))
+            code = copy_top(c, c->sources, &c->destinations[d]);
     return code;
 }
 
@@ -169,7 +197,7 @@ static void make_missing(struct copy *c, struct copy_entry *dir)
     VS_AUTO_FD int fd = -1;
 
     for (unsigned d = 0; fd < 0 && d < c->destination_count; d++)
-        fd = copy_open_directory(c->destinations[d].fd, dir->path, false);
+        fd = copy_open_stored(&c->destinations[d], dir, false);
     if (fd < 0 && (fd = copy_directory_make(c, dir, 0, why)) < 0) {
         dir->state = COPY_FAILED;
         copy_report(c, COPY_LEFT, dir, why);

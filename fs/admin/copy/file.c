@@ -176,7 +176,7 @@ static int xattrs_copy(int from, int to, char why[VS_WHY_BYTES])
     return 0;
 }
 
-static bool xattrs_match(int from, int to)
+bool copy_xattrs_match(int from, int to)
 {
     VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX);
     const ssize_t len = xattr_names(from, names);
@@ -235,7 +235,7 @@ bool copy_attributes_match(int from, const struct stat *st, int to)
     struct stat copy;
 
     return fstat(to, &copy) == 0 && copy.st_mode == st->st_mode && copy.st_uid == st->st_uid &&
-           copy.st_gid == st->st_gid && xattrs_match(from, to) &&
+           copy.st_gid == st->st_gid && copy_xattrs_match(from, to) &&
            xattr_matches(from, to, ACL_ACCESS);
 }
 
@@ -275,6 +275,23 @@ int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYT
     if (r < 0 && has_mode)
         (void)chmod(path, S_ISDIR(st->st_mode) ? 0700 : 0600);
     return r;
+}
+
+void copy_accepted_attributes(int from, const struct stat *st, int to)
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX), *value = malloc(XATTR_SIZE_MAX);
+    const ssize_t len = value != NULL ? xattr_names(from, names) : -ENOMEM;
+    const struct timespec times[2] = { st->st_atim, st->st_mtim };
+    char path[COPY_FD_PATH_BYTES];
+
+    copy_fd_path(to, path);
+    for (ssize_t at = 0; at < len; at += (ssize_t)strlen(names + at) + 1) {
+        const ssize_t n = xattr_get(from, names + at, value);
+
+        if (n >= 0 && strncmp(names + at, USER_PREFIX, strlen(USER_PREFIX)) == 0)
+            (void)setxattr(path, names + at, value, (size_t)n, 0);
+    }
+    (void)utimensat(AT_FDCWD, path, times, 0);
 }
 
 int copy_mark_unfinished(int fd, const struct timespec *mtime)

@@ -30,6 +30,10 @@ int copy_rename_between(int from_dir, const char *from, int dir, const char *to)
 /* Give `to` the owner, extended attributes (ACLs are among them), mode and times of `from`, whose
  * status is `st`, and check them. On failure only the owner of `to` has access to it. */
 int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* For a file system without modes: give `to` those times and user attributes that it accepts. */
+void copy_accepted_attributes(int from, const struct stat *st, int to);
+/* Whether `to` has all extended attributes of `from`. */
+bool copy_xattrs_match(int from, int to);
 /* Whether `to` has the owner, mode, ACLs and all other extended attributes of `from`. */
 bool copy_attributes_match(int from, const struct stat *st, int to);
 /* Give the existing directory `to` the user attributes of `from` that it lacks. Returns 1 if it

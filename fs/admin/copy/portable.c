@@ -1,5 +1,6 @@
 /* portable: see the header. */
 #include "fs/admin/copy/portable.h"
+#include "common/base/utf8.h"
 #include <fnmatch.h>
 #include <stdint.h>
 #include <string.h>
@@ -85,4 +86,91 @@ bool copy_is_snapraid(const char *name, const void *head, size_t len)
 {
     return has_snapraid_name(name) || (len >= strlen(CONTENT_MAGIC) &&
                                        memcmp(head, CONTENT_MAGIC, strlen(CONTENT_MAGIC)) == 0);
+}
+
+/* ---- destinations ---- */
+
+const struct copy_limit_name copy_limit_names[] = {
+    { COPY_NO_MODES, "permissions", "owners, modes, ACLs" },
+    { COPY_NO_XATTRS, "xattrs", "extended attributes" },
+    { COPY_NO_TIMES, "times", "times" },
+    { COPY_NO_HARD_LINKS, "hard_links", "hard links" },
+    { COPY_NO_SYMLINKS, "symlinks", "symbolic links, special files" },
+    { COPY_NO_LARGE_FILES, "large_files", "files of 4 GiB or more" },
+    { COPY_WINDOWS_NAMES, "names", "names that Windows forbids" },
+    { 0 },
+};
+
+const char *copy_limit_obstacle(unsigned limits, mode_t mode, uint64_t size)
+{
+    if ((limits & COPY_NO_LARGE_FILES) != 0 && size >= COPY_LARGE_FILE_BYTES)
+        return "the destination holds no file of 4 GiB or more; use a disk with exFAT or ext4";
+    if ((limits & COPY_NO_SYMLINKS) != 0 && !S_ISREG(mode) && !S_ISDIR(mode))
+        return "the destination holds no symbolic links or special files";
+    return NULL;
+}
+
+/* Windows reserves these with any extension. */
+static bool is_device_name(const char *name)
+{
+    static const char *const devices[] = { "CON", "PRN", "AUX", "NUL", "COM[0-9]", "LPT[0-9]" };
+    const size_t len = strcspn(name, ".");
+    char stem[sizeof("COM1")] = "";
+
+    if (len >= sizeof(stem))
+        return false;
+    memcpy(stem, name, len);
+    for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++)
+        if (fnmatch(devices[i], stem, FNM_CASEFOLD) == 0)
+            return true;
+    return false;
+}
+
+static bool is_forbidden(uint8_t byte, bool is_last)
+{
+    if (byte == '.' || byte == ' ')
+        return is_last;
+    return byte < ' ' || strchr("\"*:<>?\\|", byte) != NULL;
+}
+
+/* Returns the length. It writes no NUL. */
+static size_t replace_forbidden(const char *name, bool may_grow, char ret[3 * COPY_NAME_BYTES])
+{
+    static const char digits[] = "0123456789ABCDEF";
+    const uint8_t *bytes = (const uint8_t *)name;
+    const size_t len = strnlen(name, COPY_NAME_BYTES - 1);
+    size_t at = 0, used = 0;
+
+    if (is_device_name(name)) {
+        ret[used++] = '_';
+        at = may_grow ? 0 : 1;
+    }
+    while (at < len) {
+        uint32_t code;
+        const size_t n = vs_utf8_char(bytes + at, len - at, &code);
+
+        if (n == 0 && may_grow) {
+            ret[used++] = '%';
+            ret[used++] = digits[bytes[at] >> 4];
+            ret[used++] = digits[bytes[at] & 15];
+        } else if (n == 0 || is_forbidden(bytes[at], at + 1 == len)) {
+            ret[used++] = '_';
+        } else {
+            memcpy(ret + used, bytes + at, n);
+            used += n;
+        }
+        at += n > 0 ? n : 1;
+    }
+    return used;
+}
+
+void copy_windows_name(const char *name, char ret[COPY_NAME_BYTES])
+{
+    char replaced[3 * COPY_NAME_BYTES];
+    size_t len = replace_forbidden(name, true, replaced);
+
+    if (len >= COPY_NAME_BYTES)
+        len = replace_forbidden(name, false, replaced);
+    memcpy(ret, replaced, len);
+    ret[len] = '\0';
 }

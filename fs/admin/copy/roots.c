@@ -346,6 +346,7 @@ void copy_close(struct copy *c)
         struct copy_entry *e = c->first;
 
         c->first = e->next;
+        free(e->windows_path);
         free(e);
     }
     roots_close(c->sources, &c->source_count);

@@ -118,6 +118,14 @@ bool copy_directory_is_wider(const struct stat *source, const struct stat *copy)
            (copy->st_uid != source->st_uid && copy->st_uid != 0 && anyone != 05);
 }
 
+bool copy_file_is_wider(const struct stat *source, const struct stat *copy)
+{
+    struct stat searchable = *source;
+
+    searchable.st_mode |= S_IXGRP | S_IXOTH;
+    return copy_directory_is_wider(&searchable, copy);
+}
+
 bool copy_path_is_within(const char *path, const char *directory)
 {
     const size_t len = strcmp(directory, "/") == 0 ? 0 : strlen(directory);

@@ -39,6 +39,8 @@ bool copy_is_temporary_name(const char *name);
 bool copy_is_unchanged(const struct stat *before, const struct stat *after);
 /* Whether the owner, group and mode of `copy` let somebody into it whom `source` keeps out. */
 bool copy_directory_is_wider(const struct stat *source, const struct stat *copy);
+/* The same for reading a file. */
+bool copy_file_is_wider(const struct stat *source, const struct stat *copy);
 /* Whether the absolute `path` is `directory` or below it. */
 bool copy_path_is_within(const char *path, const char *directory);
 /* Whether a relative path has no empty part, no "." and no "..". "" is plain. */

@@ -188,13 +188,14 @@ static int dispatch(struct run *run)
         const struct copy_entry *e = files[i] = *c->is_stopped ? NULL : next_file(run, i);
         /* A file goes to the disk that has a part of it, so that its names stay together. */
         const bool is_bound = e != NULL && !c->is_import && e->destination >= 0;
+        const bool is_waiting =
+            e != NULL && e->state == COPY_WAITING && copy_can_hold(&roots[i], e);
 
         lanes[i] = (struct copy_lane){
             .free_bytes = copy_free_bytes(&roots[i]),
             .next_bytes = e != NULL && !is_bound ? e->allocated_bytes : 0,
             .busy_bytes = busy != NULL ? busy->allocated_bytes : 0,
-            .has_work =
-                e != NULL && e->state == COPY_WAITING && (!is_bound || e->destination == (int)i),
+            .has_work = is_waiting && (!is_bound || e->destination == (int)i),
             .is_busy = busy != NULL,
             .is_in_place = roots[i].is_in_place,
         };

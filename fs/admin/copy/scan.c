@@ -313,19 +313,19 @@ static bool find_earlier_work(struct copy *c, struct copy_entry *e)
 
     for (unsigned d = 0; d < c->destination_count; d++) {
         const bool is_directory = S_ISDIR(e->mode);
-        VS_AUTO_FD int dir = copy_open_directory(c->destinations[d].fd,
-                                                 is_directory ? e->path : e->parent->path, false);
+        const struct copy_root *root = &c->destinations[d];
+        VS_AUTO_FD int dir = copy_open_stored(root, is_directory ? e : e->parent, false);
         char temporary[COPY_NAME_BYTES];
         struct stat st;
 
-        if (dir < 0)
+        if (dir < 0 || !copy_can_hold(root, e))
             continue;
         if (is_directory) { /* Deletions have changed the mtime of the source. */
             (void)copy_is_unfinished(dir, &e->mtime);
             continue;
         }
         copy_temporary_name(c->sources[e->source].path, e->path, temporary);
-        if (fstatat(dir, e->name, &st, AT_SYMLINK_NOFOLLOW) == 0 && !is_present) {
+        if (fstatat(dir, copy_stored_name(root, e), &st, AT_SYMLINK_NOFOLLOW) == 0 && !is_present) {
             e->first_link->destination = (int8_t)d;
             is_present = (uint64_t)st.st_size == e->size;
         } else if (e->first_link->destination < 0 &&
@@ -361,12 +361,16 @@ int copy_scan(struct copy *c)
 
     for (unsigned s = 0; code == 0 && s < c->source_count; s++)
         code = scan_source(c, s);
+    if (code == 0 && !c->is_mirror && copy_adapt(c) < 0)
+        code = fail_memory();
     for (struct copy_entry *e = c->first; code == 0 && e != NULL; e = e->next) {
         bool is_present;
 
         if (e->state == COPY_FAILED || e->parent == NULL)
             continue;
         is_present = !c->is_mirror && find_earlier_work(c, e);
+        if (e->first_link != e && !is_present && copy_any_has_limit(c, COPY_NO_HARD_LINKS))
+            c->needed_bytes += e->allocated_bytes;
         if (S_ISDIR(e->mode) || e->first_link != e)
             continue;
         c->files++;

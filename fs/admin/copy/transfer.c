@@ -24,6 +24,7 @@ struct transfer {
     struct copy *c;
     struct copy_entry *file;
     unsigned destination;
+    const struct copy_root *root; /* of `destination` */
     struct copy_meter meter;
     char *why;
     int source;
@@ -61,6 +62,54 @@ static bool is_source_unchanged(const struct transfer *t)
 static int fail_changed(struct transfer *t)
 {
     return vs_explain(-EBUSY, t->why, "it was changed during the copy");
+}
+
+/* ---- attributes ---- */
+
+static int set_attributes(struct transfer *t, int fd)
+{
+    if (!copy_has_limit(t->root, COPY_NO_MODES))
+        return copy_attributes(t->source, &t->st, fd, t->refused);
+    copy_accepted_attributes(t->source, &t->st, fd);
+    return 0;
+}
+
+/* Whether the attributes of an existing file show that it is no copy of the source. */
+static bool has_other_attributes(const struct transfer *t, const struct target *to, int fd,
+                                 bool is_unfinished)
+{
+    if (copy_has_limit(t->root, COPY_NO_MODES))
+        return false;
+    if (is_unfinished)
+        return to->st.st_uid != t->st.st_uid && to->st.st_uid != geteuid();
+    return !copy_attributes_match(t->source, &t->st, fd);
+}
+
+/* A move to a file system without modes would delete the only record of who may read the file. */
+static int check_stays_private(struct transfer *t, int fd)
+{
+    struct stat copy;
+
+    if (!t->c->deletes_source || !copy_has_limit(t->root, COPY_NO_MODES))
+        return 0;
+    if (fstat(fd, &copy) < 0)
+        return fail(t, -errno, "cannot check the copy");
+    if (copy_file_is_wider(&t->st, &copy) || copy_acl_is_missing(t->source, fd))
+        return vs_explain(-EACCES, t->why,
+                          "the destination cannot keep it private; export it without --move");
+    return 0;
+}
+
+/* Such a move gives up the owner and the mode, but nothing that a user has stored. */
+static int check_loss_is_harmless(struct transfer *t, int fd)
+{
+    const int r = check_stays_private(t, fd);
+
+    if (r == 0 && !copy_xattrs_match(t->source, fd))
+        return vs_explain(-EPERM, t->why,
+                          "it was copied without its extended attributes; delete it yourself if "
+                          "you do not need them");
+    return r;
 }
 
 /* ---- comparing ---- */
@@ -140,8 +189,7 @@ static int compare(struct transfer *t, struct target *to, int dir, int fd)
         to->st.st_size != t->st.st_size ||
         (S_ISLNK(t->st.st_mode) && !copy_is_same_link(t->source, fd)))
         return 0;
-    if (is_unfinished ? to->st.st_uid != t->st.st_uid && to->st.st_uid != geteuid()
-                      : !copy_attributes_match(t->source, &t->st, fd))
+    if (has_other_attributes(t, to, fd, is_unfinished))
         return 0;
     if (t->c->deletes_source)
         r = check_distinct(t, to->entry, dir, fd);
@@ -151,7 +199,7 @@ static int compare(struct transfer *t, struct target *to, int dir, int fd)
         r = read_back(t, fd);
     if (r < 0)
         return r == -EILSEQ ? 0 : r;
-    if (is_unfinished && copy_attributes(t->source, &t->st, fd, t->refused) == 0) {
+    if (is_unfinished && set_attributes(t, fd) == 0) {
         r = copy_mark_finished(fd);
         if (r < 0 || fsync(fd) < 0 || fstat(fd, &to->st) < 0)
             return fail(t, r < 0 ? r : -errno, "cannot complete the copy");
@@ -197,7 +245,7 @@ static int find_target(struct transfer *t, struct target *to)
         VS_AUTO_FD int fd = -1;
         int r;
 
-        copy_numbered_name(e->name, number, to->name);
+        copy_numbered_name(copy_stored_name(t->root, e), number, to->name);
         fd = copy_open(dir, to->name, &to->st);
         if (fd == -ENOENT && (number == 1 ? is_path_claimed(t, e) : is_in_sources(t, to)))
             continue;
@@ -242,15 +290,15 @@ int copy_create(int source, const struct stat *like, int dir, const char *name)
 static int fill_temporary(struct transfer *t, int fd)
 {
     const bool is_regular = S_ISREG(t->st.st_mode);
-    int r = 0;
+    int r = check_stays_private(t, fd);
 
     t->digests.len = 0;
-    if (is_regular)
+    if (r == 0 && is_regular)
         r = copy_content(t->source, (uint64_t)t->st.st_size, fd, &t->digests, t->meter, t->why);
     if (r < 0)
         return r;
     t->c->written_bytes += t->file->allocated_bytes;
-    r = copy_attributes(t->source, &t->st, fd, t->refused);
+    r = set_attributes(t, fd);
     /* Without the mark, a later run could not tell this copy from another file. */
     if (r < 0 && (!is_regular || copy_mark_unfinished(fd, &t->st.st_mtim) < 0))
         return vs_explain(r, t->why, "%s", t->refused);
@@ -281,16 +329,15 @@ static int write_copy(struct transfer *t, struct target *to)
         return r;
     }
     to->exists = true;
+    t->c->copied += t->anchor == NULL;
     t->anchor = to;
-    t->c->copied++;
     return 0;
 }
 
 static int link_copy(struct transfer *t, struct target *to)
 {
-    const int root = t->c->destinations[t->destination].fd;
-    VS_AUTO_FD int from = copy_open_directory(root, t->anchor->entry->parent->path, false);
-    VS_AUTO_FD int dir = copy_open_directory(root, to->entry->parent->path, false);
+    VS_AUTO_FD int from = copy_open_stored(t->root, t->anchor->entry->parent, false);
+    VS_AUTO_FD int dir = copy_open_stored(t->root, to->entry->parent, false);
 
     if (from < 0 || dir < 0 || linkat(from, t->anchor->name, dir, to->name, 0) < 0)
         return fail(t, from < 0 ? from : dir < 0 ? dir : -errno, "cannot create its hard link");
@@ -304,8 +351,7 @@ static int link_copy(struct transfer *t, struct target *to)
  * changed its ctime. */
 static int confirm(struct transfer *t, const struct target *to)
 {
-    VS_AUTO_FD int dir =
-        copy_open_directory(t->c->destinations[t->destination].fd, to->entry->parent->path, true);
+    VS_AUTO_FD int dir = copy_open_stored(t->root, to->entry->parent, true);
     struct stat now;
     VS_AUTO_FD int fd = dir < 0 ? dir : copy_open(dir, to->name, &now);
 
@@ -314,6 +360,8 @@ static int confirm(struct transfer *t, const struct target *to)
     now.st_ctim = to->st.st_ctim;
     if (!copy_is_unchanged(&to->st, &now))
         return vs_explain(-EBUSY, t->why, "another program has changed the copy");
+    if (copy_has_limit(t->root, COPY_NO_MODES))
+        return check_loss_is_harmless(t, fd);
     return t->c->is_import && S_ISREG(now.st_mode)
                ? copy_library_check_redundancy(fd, t->c->must_survive_disk, t->why)
                : 0;
@@ -411,9 +459,10 @@ static int transfer(struct transfer *t)
     t->c->identical += r == 0 && t->anchor != NULL;
     for (unsigned i = 0; r == 0 && i < t->count; i++) {
         struct target *to = &t->targets[i];
+        const bool can_link = t->anchor != NULL && !copy_has_limit(t->root, COPY_NO_HARD_LINKS);
 
         if (!to->exists)
-            r = t->anchor == NULL ? write_copy(t, to) : link_copy(t, to);
+            r = can_link ? link_copy(t, to) : write_copy(t, to);
         if (r == 0 && strcmp(to->name, to->entry->name) != 0)
             copy_report(t->c, COPY_RENAMED, to->entry, to->name);
     }
@@ -427,9 +476,13 @@ static int transfer(struct transfer *t)
 int copy_transfer(struct copy *c, struct copy_entry *file, unsigned destination,
                   struct copy_meter meter, char why[VS_WHY_BYTES])
 {
-    struct transfer t = {
-        .c = c, .file = file, .destination = destination, .meter = meter, .why = why, .source = -1
-    };
+    struct transfer t = { .c = c,
+                          .file = file,
+                          .destination = destination,
+                          .root = &c->destinations[destination],
+                          .meter = meter,
+                          .why = why,
+                          .source = -1 };
     const int r = transfer(&t);
 
     vs_cleanup_fd(&t.source);

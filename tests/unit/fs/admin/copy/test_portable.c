@@ -1,4 +1,4 @@
-/* portable: what belongs to a source's file system. */
+/* portable: what belongs to a source's file system, and what a destination can take. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -59,6 +59,50 @@ static void a_content_file_is_known_by_its_header(void **state)
     assert_false(copy_may_be_snapraid("gender-parity.mkv"));
 }
 
+static void only_what_windows_forbids_is_replaced(void **state)
+{
+    static const char *const pairs[][2] = {
+        { ".Caf\xc3\xa9 100%.mkv", ".Caf\xc3\xa9 100%.mkv" },
+        { "a\"*:<>?\\|\nb", "a_________b" },
+        { "etc...", "etc.._" },
+        { "end ", "end_" },
+        { "Caf\xe9.mkv", "Caf%E9.mkv" },
+        { "nul.tar.gz", "_nul.tar.gz" },
+        { "COM1", "_COM1" },
+        { "Con Air.mkv", "Con Air.mkv" },
+    };
+    char name[COPY_NAME_BYTES];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+        copy_windows_name(pairs[i][0], name);
+        assert_string_equal(name, pairs[i][1]);
+    }
+}
+
+static void the_longest_name_does_not_grow(void **state)
+{
+    char longest[COPY_NAME_BYTES] = "aux.", name[COPY_NAME_BYTES];
+
+    (void)state;
+    memset(longest + 4, 0xff, sizeof(longest) - 5);
+    copy_windows_name(longest, name);
+    assert_int_equal(strlen(name), COPY_NAME_BYTES - 1);
+    assert_memory_equal(name, "_ux.__", 6);
+}
+
+static void fat_holds_directories_and_files_below_4_gib(void **state)
+{
+    const unsigned fat = COPY_NO_SYMLINKS | COPY_NO_LARGE_FILES;
+
+    (void)state;
+    assert_null(copy_limit_obstacle(fat, S_IFDIR, 0));
+    assert_null(copy_limit_obstacle(fat, S_IFREG, UINT32_MAX));
+    assert_non_null(copy_limit_obstacle(fat, S_IFREG, UINT64_C(1) + UINT32_MAX));
+    assert_non_null(copy_limit_obstacle(fat, S_IFLNK, 0));
+    assert_null(copy_limit_obstacle(COPY_NO_SYMLINKS, S_IFREG, UINT64_MAX));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -66,6 +110,9 @@ int main(void)
         cmocka_unit_test(an_nfs4_acl_that_names_somebody_is_more_than_the_mode),
         cmocka_unit_test(a_truncated_nfs4_acl_is_not_taken_for_the_mode),
         cmocka_unit_test(a_content_file_is_known_by_its_header),
+        cmocka_unit_test(only_what_windows_forbids_is_replaced),
+        cmocka_unit_test(the_longest_name_does_not_grow),
+        cmocka_unit_test(fat_holds_directories_and_files_below_4_gib),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

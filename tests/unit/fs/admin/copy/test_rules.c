@@ -91,6 +91,15 @@ static void a_directory_is_wider_if_anybody_gains_access(void **state)
     assert_false(copy_path_is_within("/ab", "/a"));
 }
 
+static void a_file_is_wider_only_if_it_gains_readers(void **state)
+{
+    const struct stat open = { .st_mode = 0777, .st_uid = 1, .st_gid = 1 };
+
+    (void)state;
+    assert_false(copy_file_is_wider(&(struct stat){ .st_mode = 0644 }, &open));
+    assert_true(copy_file_is_wider(&(struct stat){ .st_mode = 0640 }, &open));
+}
+
 static void a_listed_path_cannot_leave_its_mirror(void **state)
 {
     static const char *const others[] = { "/a", "a/", "a//b", "..", "a/../b", "a/." };
@@ -117,6 +126,7 @@ int main(void)
         cmocka_unit_test(generated_names_fit_and_keep_the_extension),
         cmocka_unit_test(a_write_with_a_restored_mtime_is_a_change),
         cmocka_unit_test(a_directory_is_wider_if_anybody_gains_access),
+        cmocka_unit_test(a_file_is_wider_only_if_it_gains_readers),
         cmocka_unit_test(a_listed_path_cannot_leave_its_mirror),
         cmocka_unit_test(a_move_stops_only_if_it_needs_the_space_that_is_withheld),
     };
