@@ -3,9 +3,10 @@
 
 Each DISK is the directory of a node, or one that has nodes in it. Give all disks that you have, in any order; some
 may be missing. The disks are only read. Every chunk is verified, and no existing file is overwritten. A run can be
-repeated: it skips files whose size and time are already right.
+repeated: it skips files whose size and time are already right. On FAT, exFAT and NTFS, names that Windows forbids
+are changed and listed.
 
-The exit status is 0 if everything was proved and written, 1 if anything was reported, and 2 after a wrong option.
+The exit status is 0 if everything was proved and written, 1 if a problem was reported, and 2 after a wrong option.
 
 Examples:
   vstack-extract --list /mnt/disk*
@@ -21,6 +22,7 @@ import argparse
 import collections
 import contextlib
 import ctypes
+import errno
 import functools
 import getpass
 import hashlib
@@ -50,6 +52,9 @@ HISTORY_SESSIONS = 1 << 32  # Each restore or salvage takes its session numbers 
 UNNAMED_FOLDER = b"vstack-unnamed"
 INCOMPLETE_SUFFIX = b".vstack-incomplete"
 PROGRESS_S = 5
+NAME_MAX = 255
+LARGE_FILE = 1 << 32  # FAT32 holds only smaller ones.
+FAT_FIRST_NS = 315619200 * 10**9  # 1980-01-02, which FAT can store in every time zone
 
 
 class Unreadable(Exception):
@@ -988,6 +993,7 @@ class Item(NamedTuple):
     path: bytes
     inode: Inode
     children: list[Item]
+    stored_path: bytes = b""  # in the destination; see Writer.adapt()
 
 
 def is_safe_name(name: bytes) -> bool:
@@ -1066,6 +1072,98 @@ def walk(items: Iterable[Item]) -> Iterator[Item]:
         yield from walk(item.children)
 
 
+# ---- what the destination can keep; the rules are those of `vstackfs export` ----
+
+MODES, HARD_LINKS, SYMLINKS = "owners, modes", "hard links", "symbolic links"
+LARGE_FILES, NAMES = "files of 4 GiB or more", "names that Windows forbids"
+
+
+def is_refused(call: Callable[[], object], *codes: int) -> bool:
+    """Other errors, such as a full disk, say nothing about the file system."""
+    try:
+        call()
+    except OSError as error:
+        return error.errno in (codes or (errno.EPERM, errno.ENOSYS, errno.EOPNOTSUPP))
+    return False
+
+
+def drops_mode(fd: int, mode: int) -> bool:
+    return is_refused(lambda: os.fchmod(fd, mode)) or stat.S_IMODE(os.fstat(fd).st_mode) != mode
+
+
+def probe(top: int, name: bytes) -> list[str]:
+    """Return what the file system cannot keep, as tried on empty files whose names begin with `name`."""
+    def clean_up() -> None:
+        for suffix in (b"", b"-hard", b"-symbolic", b"?"):
+            with contextlib.suppress(OSError):
+                os.unlink(name + suffix, dir_fd=top)
+
+    clean_up()
+    try:
+        fd = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=top)
+    except OSError:  # Each file that cannot be written is reported.
+        return []
+    try:
+        lacks = {MODES: drops_mode(fd, 0o644) or drops_mode(fd, 0o600),
+                 HARD_LINKS: is_refused(lambda: os.link(name, name + b"-hard", src_dir_fd=top, dst_dir_fd=top)),
+                 SYMLINKS: is_refused(lambda: os.symlink(name, name + b"-symbolic", dir_fd=top)),
+                 LARGE_FILES: is_refused(lambda: os.lseek(fd, LARGE_FILE, os.SEEK_SET), errno.EINVAL)}
+        # By default ntfs-3g accepts names that Windows then cannot open.
+        lacks[NAMES] = lacks[MODES] or is_refused(lambda: os.mknod(name + b"?", dir_fd=top), errno.EINVAL, errno.ENOENT)
+    finally:
+        os.close(fd)
+        clean_up()
+    return [what for what, is_lacking in lacks.items() if is_lacking]
+
+
+def with_suffix(stem: bytes, suffix: bytes) -> bytes:
+    """Shorten the stem to fit, and keep its UTF-8 sequences whole."""
+    end = NAME_MAX - len(suffix)
+    while 0 < end < len(stem) and stem[end] & 0xC0 == 0x80:
+        end -= 1
+    return stem[:end] + suffix
+
+
+def numbered_name(name: bytes, number: int) -> bytes:
+    dot = name.rfind(b".")
+    if dot <= 0 or len(name) - dot > 16:
+        dot = len(name)
+    return name if number == 1 else with_suffix(name[:dot], b" (%d)" % number + name[dot:])
+
+
+def windows_name(name: bytes) -> bytes:
+    prefix = "_" if re.match(rb"(?i)(CON|PRN|AUX|NUL|COM\d|LPT\d)(\.|\Z)", name) else ""
+    text = re.sub(r'[\x00-\x1f"*:<>?\\|]|[. ]\Z', "_", name.decode("utf-8", "surrogateescape"))
+    not_utf8 = re.compile(r"[\udc80-\udcff]")
+    escaped = (prefix + not_utf8.sub(lambda found: f"%{ord(found[0]) & 255:02X}", text)).encode()
+    return escaped if len(escaped) <= NAME_MAX else (prefix + not_utf8.sub("_", text[len(prefix):])).encode()
+
+
+def upper_case(character: str) -> str:
+    """File systems map one character to one, which upper() does not always do."""
+    if character == "\N{LATIN SMALL LETTER SHARP S}":
+        return "\N{LATIN CAPITAL LETTER SHARP S}"
+    return next(c for c in (character.upper(), character.title(), character) if len(c) == 1)
+
+
+def windows_names(names: Iterable[bytes]) -> dict[bytes, bytes]:
+    """Map the names of a directory to allowed ones that differ in more than case. Unchanged names choose first."""
+    allowed = {name: windows_name(name) for name in sorted(names)}
+    taken: set[str] = set()
+
+    def claim(name: bytes) -> bool:
+        key = "".join(map(upper_case, name.decode()))
+        is_free = key not in taken
+        taken.add(key)
+        return is_free
+
+    chosen = {name: name for name in allowed if allowed[name] == name and claim(name)}
+    for name in allowed:
+        if name not in chosen:
+            chosen[name] = next(filter(claim, (numbered_name(allowed[name], n) for n in itertools.count(1))))
+    return chosen
+
+
 # ---- writing files ----
 
 def set_attributes(fd: int, inode: Inode) -> None:
@@ -1099,16 +1197,34 @@ def is_extracted(directory: int, name: bytes, inode: Inode) -> bool:
 class Writer:
     """Each call names a directory by its descriptor and follows no symbolic link, so nothing leaves the destination."""
 
-    def __init__(self, contents: Contents, top: int, items: Sequence[Item], report: Report) -> None:
+    def __init__(self, contents: Contents, top: int, tree: Tree, report: Report) -> None:
         self.contents, self.top, self.report = contents, top, report
         self.temporary = b".vstack-extract-" + contents.chunks.nodes[0].cluster.hex().encode()
-        self.first_paths: dict[int, bytes] = {}
-        self.total = sum(item.inode.size for item in walk(items) if stat.S_ISREG(item.inode.mode))
+        self.names, self.limits = tree.names, probe(top, self.temporary)
+        self.first_paths: dict[int, bytes] = {}  # in the destination
+        self.total = sum(item.inode.size for item in walk(tree.items) if stat.S_ISREG(item.inode.mode))
         self.done = self.written = self.skipped = 0
 
-    def write_all(self, directory: int, items: Sequence[Item]) -> None:
+    def adapt(self, number: int, prefix: bytes, items: Sequence[Item]) -> Iterator[Item]:
+        """Fit the items of the directory with this inode number to the destination, where its path is `prefix`."""
+        names = [os.path.basename(item.path) for item in items]
+        # All names of the directory count, so that --only does not change the choice.
+        chosen = windows_names({*names, *self.names[number]}) if NAMES in self.limits else {}
+        for name, item in zip(names, items):
+            if stat.S_ISLNK(item.inode.mode) and SYMLINKS in self.limits:
+                self.report.note(f"{printable(item.path)} is a symbolic link to {printable(item.inode.content)}, "
+                                 "and is left out")
+                continue
+            if (stored := chosen.get(name, name)) != name:
+                self.report.note(f"{printable(item.path)}: stored as: {printable(stored)}")
+            inode = item.inode
+            if MODES in self.limits and HARD_LINKS in self.limits:  # A repeated run must find the time that was set.
+                inode = inode._replace(mtime_ns=max(inode.mtime_ns, FAT_FIRST_NS))
+            yield item._replace(inode=inode, stored_path=prefix + stored)
+
+    def write_all(self, directory: int, items: Iterable[Item]) -> None:
         for item in items:
-            name, mode = item.path.rpartition(b"/")[2], item.inode.mode
+            name, mode = os.path.basename(item.stored_path), item.inode.mode
             try:
                 if stat.S_ISDIR(mode):
                     self.write_directory(directory, name, item)
@@ -1116,7 +1232,7 @@ class Writer:
                     self.report.note(f"{printable(item.path)} is a device, pipe or socket, and is left out")
                 elif is_extracted(directory, name, item.inode):
                     self.skipped += 1
-                    self.first_paths.setdefault(item.inode.number, item.path)
+                    self.first_paths.setdefault(item.inode.number, item.stored_path)
                 elif stat.S_ISLNK(mode):
                     os.symlink(item.inode.content, name, dir_fd=directory)
                 elif not self.link(directory, name, item):
@@ -1136,7 +1252,7 @@ class Writer:
         try:
             if is_new:  # The run may be interrupted.
                 set_attributes(directory, item.inode._replace(mode=item.inode.mode | stat.S_IRWXU))
-            self.write_all(directory, item.children)
+            self.write_all(directory, self.adapt(item.inode.number, item.stored_path + b"/", item.children))
             if is_new:
                 set_attributes(directory, item.inode)
             os.fsync(directory)
@@ -1175,6 +1291,8 @@ class Writer:
         return missing, reason
 
     def write_file(self, directory: int, name: bytes, item: Item) -> None:
+        require(item.inode.size < LARGE_FILE or LARGE_FILES not in self.limits,
+                "the destination holds no file of 4 GiB or more; use a disk with exFAT or ext4")
         missing, reason = 0, None
         with contextlib.suppress(FileNotFoundError):
             os.unlink(self.temporary, dir_fd=directory)
@@ -1188,7 +1306,7 @@ class Writer:
             os.ftruncate(fd, item.inode.size)
             set_attributes(fd, item.inode)
             os.fsync(fd)
-            name = name[:255 - len(INCOMPLETE_SUFFIX)] + INCOMPLETE_SUFFIX if missing else name
+            name = with_suffix(name, INCOMPLETE_SUFFIX) if missing else name
             os.rename(self.temporary, name, src_dir_fd=directory, dst_dir_fd=directory)
         finally:
             os.close(fd)
@@ -1197,20 +1315,23 @@ class Writer:
         require(not missing, f"{missing} of its {item.inode.size} bytes cannot be read, because {reason}; "
                              f"the rest is in {printable(name)}")
         self.written += 1
-        self.first_paths[item.inode.number] = item.path
+        self.first_paths[item.inode.number] = item.stored_path
 
 
 # ---- the command ----
 
-def extract(destination: str, contents: Contents, items: Sequence[Item], report: Report) -> None:
+def extract(destination: str, contents: Contents, tree: Tree, report: Report) -> None:
     for node in contents.chunks.nodes:
         if os.path.commonpath((os.path.realpath(destination), node.path)) == node.path:
             raise Fatal(f"{printable(destination)} is in the node {printable(node.path)}; choose another disk")
     with contextlib.suppress(FileExistsError):
         os.mkdir(destination)
     top = os.open(destination, os.O_RDONLY | os.O_DIRECTORY)
-    writer = Writer(contents, top, items, report)
-    writer.write_all(top, items)
+    writer = Writer(contents, top, tree, report)
+    if writer.limits:
+        exposure = "; whoever can read the disk can read every copy" if MODES in writer.limits else ""
+        report.note(f"warning: {printable(destination)} cannot keep {', '.join(writer.limits)}{exposure}")
+    writer.write_all(top, writer.adapt(ROOT_INODE, b"", tree.items))
     os.fsync(top)
     report.note(f"{writer.written} files written, {writer.skipped} already there, {report.problems} problems")
 
@@ -1237,10 +1358,10 @@ def main() -> int:
     try:
         contents = Contents(Chunks(open_nodes(arguments.disks, report)))
         only = [os.fsencode(os.path.normpath(path)).strip(b"/") for path in arguments.only]
-        items = Tree(Metadata(contents, arguments.key_file, report), only, report).items
+        tree = Tree(Metadata(contents, arguments.key_file, report), only, report)
         if arguments.to is not None:
-            extract(arguments.to, contents, items, report)
-        for item in walk(items if arguments.list else []):
+            extract(arguments.to, contents, tree, report)
+        for item in walk(tree.items if arguments.list else []):
             if not stat.S_ISDIR(item.inode.mode):
                 print(f"{item.inode.size:>15}  {printable(item.path)}")
         sys.stdout.flush()
