@@ -76,7 +76,7 @@ void ns_age_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct n
         ns_age_touched(tx, i);
     old = new = age_load(tx, i);
     old.was_replaced = replaces_all_content(tx, e, i);
-    old.is_expected = false;
+    old.is_expected = old.is_expected && tx->is_restoring;
     if (version_ino != 0)
         age_store(tx, version_ino, &old);
 

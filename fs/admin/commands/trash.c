@@ -335,6 +335,7 @@ static int undo_damaged(const struct cli_args *a, struct trash_request q)
 
     if (!find_place(a, a->rest[0], &list, mount) || ask(mount, &list, &listing) != 0)
         return 1;
+    q.verb = TRASH_UNDO_DAMAGE;
     q.is_dry_run = a->dry_run;
     entries = vs_json_get(listing, "entries");
     for (const struct vs_json *e = vs_json_first(entries); e != NULL; e = vs_json_next(e)) {

@@ -28,6 +28,7 @@ struct plan {
     const struct trash_caller *who;
     const struct trash_request *q;
     size_t path_len;
+    bool undoes_damage; /* The verb was TRASH_UNDO_DAMAGE. */
     struct trash_state state;
     uint64_t oldest_snapshot_seq; /* the snapshots of earlier records have expired */
     struct trash_record *records; /* those that the command needs, ascending by seq */

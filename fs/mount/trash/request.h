@@ -17,9 +17,10 @@ enum trash_verb {
     TRASH_EMPTY = 5,
     TRASH_CONFIG = 6,
     TRASH_POLICY = 7,
-    TRASH_DISCARD = 8, /* delete a name whose file was exported, past the trash */
-    TRASH_CLOCK = 9,   /* the present time is right, although the log has later ones */
-    TRASH_EXPECT = 10, /* a mirror is about to delete this file, as its source has */
+    TRASH_DISCARD = 8,      /* delete a name whose file was exported, past the trash */
+    TRASH_CLOCK = 9,        /* the present time is right, although the log has later ones */
+    TRASH_EXPECT = 10,      /* a mirror is about to delete this file, as its source has */
+    TRASH_UNDO_DAMAGE = 11, /* UNDO in every respect, but what it takes away raises no alarm */
 };
 
 struct trash_request {

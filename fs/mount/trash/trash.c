@@ -184,6 +184,18 @@ static int run_restore(struct plan *p, struct vs_json *response, char *why)
     return 0;
 }
 
+/* Otherwise the damaged content could raise the next alarm, whose remedy would bring it back. */
+static void expect_planned_losses(struct plan *p)
+{
+    for (const struct action *a = p->list.v; a != NULL && a < p->list.v + p->list.count; a++) {
+        const bool takes_content = a->kind == ACTION_REVERT || a->kind == ACTION_UNLINK;
+        struct ns_entry e = trash_op_expect(a->ino);
+
+        if (takes_content && a->status == ACTION_DUE)
+            (void)vsfs_change(p->fs, &e, NULL);
+    }
+}
+
 static int run_undo(struct plan *p, struct vs_json *response, char *why)
 {
     const struct ns_time now = vsfs_now(p->fs);
@@ -204,6 +216,8 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
                           "%.600s: there is no such file or directory, and there was none since "
                           "that time",
                           p->q->path);
+    if (p->undoes_damage && !p->q->is_dry_run)
+        expect_planned_losses(p);
     plan_apply(p);
     actions_json(p, response);
     snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
@@ -433,13 +447,21 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES])
 {
     const bool is_for_one_file = q->verb == TRASH_DISCARD || q->verb == TRASH_EXPECT;
+    const bool undoes_damage = q->verb == TRASH_UNDO_DAMAGE;
+    struct trash_request undo;
     struct trash_alarm alarm;
     struct plan p;
     struct trash_library library;
     int r;
 
     why[0] = '\0';
+    if (undoes_damage) {
+        undo = *q;
+        undo.verb = TRASH_UNDO;
+        q = &undo;
+    }
     plan_init(&p, fs, index, who, q);
+    p.undoes_damage = undoes_damage;
     r = request_check(&p, why);
     if (r == 0 && q->verb == TRASH_UNDO && !fs->is_viewer && !fs->opt.read_only)
         r = trash_keeper_redate(fs, false);
