@@ -287,6 +287,7 @@ static void swap_first_copy(struct ns_tx *tx, struct ns_inode *i)
 static int swap_repack(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode *i,
                        struct ns_answer *a)
 {
+    const bool may_repeat = format_of(e) >= FORMAT_REPAIR && e->content.session != 0;
     struct ns_new_content c = e->content;
     uint64_t chunks;
     int r = ns_content_check(tx, &c, i->attr.mode, &chunks);
@@ -299,7 +300,7 @@ static int swap_repack(struct ns_tx *tx, const struct ns_entry *e, struct ns_ino
         c.size != i->attr.size)
         return -EINVAL;
     a->attr = i->attr;
-    if ((i->attr.flags & NS_F_REPACKED) != 0)
+    if ((i->attr.flags & NS_F_REPACKED) != 0 && !may_repeat)
         return c.session == 0 && ns_content_is(tx, i, &c) > 0
                    ? ns_trash_retire(tx, i->attr.ino, c.released, c.released_count)
                    : -EINVAL;

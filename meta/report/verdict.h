@@ -91,6 +91,8 @@ struct verdict_facts {
 
     /* ---- the mirrors; only a mount reads them ---- */
     const struct vs_json *mirrors; /* an array; see fs/mount/report/mirrors.h */
+    const char *lost_files_mirror; /* the id of the one that has most of the lost files */
+    uint64_t lost_files_mirrored;
 
     /* ---- the chunks ---- */
     enum verdict_count count;

@@ -48,8 +48,11 @@ static void add_gone_data(const struct verdict_facts *f, struct problem_list *p,
     if (f->holds_deleted_chunks && f->lost_files <= 0)
         problem_add_consequence(p, "Data that no file needs counts until the deletion hold is "
                                    "released");
-    problem_add_remedy(p, "Copy %s in again, from a mirror or the originals.",
-                       is_all ? "these files" : "what is still lost then");
+    if (verdict_remedy_restore(f, p))
+        problem_add_remedy(p, "Copy what is still lost then in again, from the originals.");
+    else
+        problem_add_remedy(p, "Copy %s in again, from a mirror or the originals.",
+                           is_all ? "these files" : "what is still lost then");
 }
 
 static void begin_lost(const struct verdict_facts *f, struct problem_list *p)

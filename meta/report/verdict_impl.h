@@ -131,4 +131,7 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
 /* Write the summary of a library without a fault. */
 void verdict_write_remark(const struct verdict_facts *f, char ret[VERDICT_SUMMARY_BYTES]);
 
+/* Advise the repair of the lost files from a mirror. False: there is none. */
+bool verdict_remedy_restore(const struct verdict_facts *f, struct problem_list *p);
+
 #endif

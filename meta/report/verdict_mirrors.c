@@ -1,8 +1,10 @@
-/* verdict_mirrors: the mirrors that are damaged or overdue. They are listed beside any other
- * problem, because the copy matters most when the library has a fault. */
+/* verdict_mirrors: the mirrors that are damaged, overdue or failing. They are listed beside any
+ * other problem, because the copy matters most when the library has a fault. */
 #include "common/base/time_span.h"
 #include "meta/report/verdict_impl.h"
+#include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 static bool is_overdue(const struct vs_json *mirror)
 {
@@ -20,15 +22,22 @@ static bool is_damaged(const struct vs_json *mirror)
     return copies > 0;
 }
 
-/* Append the operands SOURCE and DEST of `vstackfs mirror`. */
-static void add_operands(const struct verdict_facts *f, struct problem_list *p,
-                         const struct vs_json *mirror)
+static void add_source(const struct verdict_facts *f, struct problem_list *p,
+                       const struct vs_json *mirror)
 {
     const char *folder = text_of(mirror, "source");
     char source[2 * VERDICT_PATH_BYTES];
 
     snprintf(source, sizeof(source), "%s%s%s", f->mountpoint, folder[0] != '\0' ? "/" : "", folder);
-    problem_add_command(p, " %s %s", source, text_of(mirror, "destination"));
+    problem_add_command(p, " %s", source);
+}
+
+/* Append the operands SOURCE and DEST of `vstackfs mirror`. */
+static void add_operands(const struct verdict_facts *f, struct problem_list *p,
+                         const struct vs_json *mirror)
+{
+    add_source(f, p, mirror);
+    problem_add_command(p, " %s", text_of(mirror, "destination"));
 }
 
 static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p,
@@ -37,6 +46,14 @@ static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p
     problem_add_place(p, "%s", text_of(mirror, "destination"));
     problem_add_remedy(p, "Check that %s is mounted, and run:", text_of(mirror, "destination"));
     problem_add_command(p, "vstackfs mirror");
+    add_operands(f, p, mirror);
+}
+
+static void add_forget_remedy(const struct verdict_facts *f, struct problem_list *p,
+                              const struct vs_json *mirror)
+{
+    problem_add_remedy(p, "If you no longer use this mirror, run:");
+    problem_add_command(p, "vstackfs mirror --forget");
     add_operands(f, p, mirror);
 }
 
@@ -54,24 +71,68 @@ static void report_overdue(const struct verdict_facts *f, struct problem_list *p
     else
         problem_add_consequence(p, "No run has been complete, so files may have no second copy");
     add_run_remedy(f, p, mirror);
-    problem_add_remedy(p, "If you no longer use this mirror, run:");
-    problem_add_command(p, "vstackfs mirror --forget");
-    add_operands(f, p, mirror);
+    add_forget_remedy(f, p, mirror);
+}
+
+static void report_failure(const struct verdict_facts *f, struct problem_list *p,
+                           const struct vs_json *mirror)
+{
+    const char *failure = text_of(mirror, "failure");
+
+    if (strcmp(failure, "full") == 0)
+        problem_begin(p, VERDICT_DEGRADED, "mirror_failed", "The mirror's disk is full");
+    else
+        problem_begin(p, VERDICT_DEGRADED, "mirror_failed", "The last mirror run %s",
+                      strcmp(failure, "refused") == 0 ? "was refused" : "has failed");
+    problem_add_consequence(
+        p, "New files may have no second copy. Another run names the cause and its remedy");
+    add_run_remedy(f, p, mirror);
+    add_forget_remedy(f, p, mirror);
+}
+
+static uint64_t completed_s_of(const struct vs_json *mirror)
+{
+    uint64_t completed_s = 0;
+
+    (void)vs_json_get_u64(mirror, "completed_s", &completed_s);
+    return completed_s;
+}
+
+/* Return the mirror with most of the lost files, or else the newest complete one, or NULL. */
+static const struct vs_json *best_mirror(const struct verdict_facts *f)
+{
+    const struct vs_json *newest = NULL;
+
+    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
+        if (f->lost_files_mirror != NULL && strcmp(text_of(m, "id"), f->lost_files_mirror) == 0)
+            return m;
+        if (completed_s_of(m) > completed_s_of(newest))
+            newest = m;
+    }
+    return newest;
+}
+
+bool verdict_remedy_restore(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct vs_json *mirror = best_mirror(f);
+
+    if (mirror == NULL || f->lost_files <= 0)
+        return false;
+    problem_add_remedy(p, "To repair the files that the mirror has, run:");
+    problem_add_command(p, "vstackfs mirror --restore --damaged %s",
+                        text_of(mirror, "destination"));
+    add_source(f, p, mirror);
+    return true;
 }
 
 void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p)
 {
-    const struct vs_json *newest = NULL;
-    uint64_t newest_s = 0, completed_s, age_s;
+    const struct vs_json *newest = best_mirror(f);
+    const uint64_t newest_s = completed_s_of(newest);
     char span[TIME_SPAN_BYTES];
     const char *folder;
+    uint64_t age_s;
 
-    for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
-        if (vs_json_get_u64(m, "completed_s", &completed_s) < 0 || completed_s <= newest_s)
-            continue;
-        newest = m;
-        newest_s = completed_s;
-    }
     if (newest == NULL)
         return;
     folder = text_of(newest, "source");
@@ -81,6 +142,13 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
                             folder[0] != '\0' ? "the folder " : "the library", folder,
                             time_span_text(age_s, span),
                             is_damaged(newest) ? ", but some of its copies are damaged" : "");
+    if (f->lost_files > 0)
+        problem_add_consequence(p, "It has %" PRIu64 " of the %" PRId64 " lost file%s%s",
+                                f->lost_files_mirrored, f->lost_files,
+                                plural((uint64_t)f->lost_files),
+                                f->lost_files_mirrored < (uint64_t)f->lost_files
+                                    ? "; others were added, changed or renamed since"
+                                    : "");
 }
 
 void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
@@ -96,4 +164,6 @@ void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
     for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m))
         if (is_overdue(m))
             report_overdue(f, p, m);
+        else if (text_of(m, "failure")[0] != '\0')
+            report_failure(f, p, m);
 }

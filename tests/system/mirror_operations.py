@@ -119,14 +119,19 @@ def library_contents(mount):
     return {path: data for path, data in contents(mount).items() if not is_within(path, 'inbox')}
 
 
-def check_restore(world, dice, mirror):
+def check_restore(world, dice, mirror, top):
     before = library_contents(mirror)
-    with second_library(world, 'restored') as library:
+    with second_library(world, 'restored') as mount:
+        library = f'{mount}/{top}'
+        os.mkdir(library)
         if world.machine.execute('mirror', '--restore', library, mirror).returncode != 1:
             raise Violation('--restore accepted swapped operands', mirror)
         world.machine.interrupt(['mirror', '--restore', mirror, library], dice.pick(KILL_AFTER_S))
         for _ in range(2):
             world.machine.command('mirror', '--restore', mirror, library)
+        if library_contents(mirror) != before:
+            raise Violation('--restore changed the mirror', mirror)
+        world.machine.command('mirror', library, mirror)
         restored, after = library_contents(library), library_contents(mirror)
     owed = {data for path, data in before.items() if not is_within(path, STATE + '/kept')}
     if not owed <= set(restored.values()) or not set(visible(before)) <= set(restored):
@@ -137,12 +142,12 @@ def check_restore(world, dice, mirror):
 
 def restore_mirror(world, dice):
     """It restores a clone of a mirror on a disk, so that the original stays with its source."""
-    _, directory = some_mirror(world, dice)
+    top, directory = some_mirror(world, dice)
     require(os.path.exists(f'{directory}/{STATE}/paths'))
     clone = empty_directory(world, 'clone')
     subprocess.run(['cp', '-aT', directory, clone], check=True)
     world.say(directory)
-    check_restore(world, dice, clone)
+    check_restore(world, dice, clone, top)
 
 
 def restore_second_library(world, dice):
@@ -151,5 +156,5 @@ def restore_second_library(world, dice):
         result = world.machine.execute('mirror', '--new', '--overdue=never', world.path(top), offsite)
         world.say(f'{top}: {result.stdout.strip()}')
         if os.path.exists(f'{offsite}/{STATE}/paths'):
-            check_restore(world, dice, offsite)
+            check_restore(world, dice, offsite, top)
         world.machine.execute('mirror', '--forget', world.path(top), offsite)

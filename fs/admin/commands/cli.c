@@ -143,10 +143,10 @@ static bool parse_options(const struct cli_command *top, const struct cli_comman
 
 static bool check_operands(const struct cli_command *c, struct cli_args *a)
 {
-    int count = 0;
+    int count = 0, required = 0;
 
     for (const char *word = c->operands; *word != '\0'; word = next_word(word), count++)
-        if (count >= a->rest_count && *word != '[')
+        if (*word != '[' && ++required > a->rest_count)
             return !cli_fail("missing %.*s; usage: vstackfs %s %s", (int)strcspn(word, " "), word,
                              c->name, c->operands);
     if (c->operand_is_mount && a->mount != NULL)

@@ -66,10 +66,15 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
     cli_web_user_add, cli_web_user_change, cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
 cli_fn cli_export, cli_import, cli_mirror;
-/* Copy the files of the mirror a->rest[0] into the library a->rest[1]. With `ret_report`, the
- * result is not printed, but stored there if the copy has begun. Returns the exit code. */
-int cli_restore_mirror(const struct cli_args *a, struct vs_json **ret_report);
 cli_fn cli_trash, cli_trash_config, cli_undo;
+
+struct cli_restore {
+    int64_t keep_s, overdue_s; /* for the next run, as in struct mirror */
+    struct vs_json **report;   /* With --json, it takes the result in place of standard output. */
+};
+
+/* Copy the files of the mirror a->rest[0] into the library a->rest[1]. Returns the exit code. */
+int cli_restore_mirror(const struct cli_args *a, struct cli_restore restore);
 
 /* Print the member `trash` of a report in one line. */
 void cli_trash_print_state(const struct vs_json *trash, const char *indent);

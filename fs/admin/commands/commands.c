@@ -91,13 +91,13 @@ const struct cli_command cli_commands[] = {
       "bypasses the trash unless it has the policy hold. The exit status is 0 only if nothing is "
       "left. After an interruption, the same command continues.",
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
-    { "mirror", "SOURCE DEST", cli_mirror,
-      "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --dry-run "
+    { "mirror", "[SOURCE] DEST", cli_mirror,
+      "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --damaged --dry-run "
       "--progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. DEST must be empty at first. Nothing is deleted or replaced after an "
-      "error, or during a hold. A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
+      "error, nor while an alarm concerns it. A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "
       "damaged copies, and otherwise 1.",
       "vstackfs mirror /mnt/videos /mnt/usb\n"

@@ -6,6 +6,7 @@
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/copy/probe.h"
+#include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/admin/terminal/lines.h"
 #include "meta/report/tolerance_report.h"
@@ -22,7 +23,7 @@ struct command {
     struct copy copy;
     const struct cli_args *args;
     struct vs_json *events[COPY_EVENTS]; /* with --json */
-    struct vs_json **report; /* takes the JSON in place of standard output, or is NULL */
+    struct cli_restore restore;
     int64_t started_ns, drawn_ns;
     uint64_t capacity;
     bool is_terminal, has_bar;
@@ -65,7 +66,8 @@ static void on_tick(struct copy *c)
 
 static void on_event(struct copy *c, enum copy_event event, const char *path, const char *text)
 {
-    static const char *const words[] = { "left", "stored as", "skipped", "damaged" };
+    static const char *const words[] = { "left",     "stored as", "skipped",    "damaged",
+                                         "repaired", "lost",      "not applied" };
     struct command *m = vs_container_of(c, struct command, copy);
 
     if (m->args->json) {
@@ -119,7 +121,8 @@ static struct vs_json *limits_json(const struct copy *c)
 
 static int print_json(struct command *m, bool is_complete)
 {
-    static const char *const keys[] = { "left", "renamed", "skipped", "damaged" };
+    static const char *const keys[] = { "left",     "renamed", "skipped",    "damaged",
+                                        "repaired", "lost",    "not_applied" };
     CLI_AUTO_JSON struct vs_json *j = vs_json_object();
     const struct copy *c = &m->copy;
 
@@ -134,14 +137,15 @@ static int print_json(struct command *m, bool is_complete)
     vs_json_set_text(j, "unprotected", unprotected_text(c));
     vs_json_set(j, "not_kept", limits_json(c));
     vs_json_set_u64(j, "copied", c->copied);
+    vs_json_set_u64(j, "verified", c->verified);
     vs_json_set_u64(j, "identical", c->identical);
     vs_json_set_u64(j, "deleted", c->deleted);
     vs_json_set_u64(j, "written_bytes", c->written_bytes);
     for (unsigned i = 0; i < COPY_EVENTS; i++)
         vs_json_set(j, keys[i], vs_take(&m->events[i]));
-    if (m->report == NULL)
+    if (m->restore.report == NULL)
         return cli_print_json(j);
-    *m->report = vs_take(&j);
+    *m->restore.report = vs_take(&j);
     return 0;
 }
 
@@ -150,6 +154,11 @@ static void print_text(const struct command *m, bool is_complete)
     const struct copy *c = &m->copy;
     char cells[4][LINES_CELL_BYTES];
 
+    if (m->args->only_damaged || c->repaired + c->lost > 0)
+        printf("%" PRIu64 " of %" PRIu64 " damaged files %srepaired\n", (uint64_t)c->repaired,
+               (uint64_t)(c->repaired + c->lost), m->args->dry_run ? "can be " : "");
+    if (m->args->only_damaged)
+        return;
     if (m->args->dry_run) {
         printf("files:       %" PRIu64 ", %s\n"
                "fits:        %s: %s needed, %s available\n"
@@ -167,6 +176,9 @@ static void print_text(const struct command *m, bool is_complete)
            " deleted from the source\n",
            (uint64_t)c->copied, c->files, lines_size(c->written_bytes, cells[0]),
            (uint64_t)c->identical, (uint64_t)c->deleted);
+    if (c->is_restore)
+        printf("%" PRIu64 " of %" PRIu64 " files match the mirror's checksums\n",
+               (uint64_t)c->verified, c->files);
     fflush(stdout);
     if (!is_complete)
         (void)cli_fail("not complete: the remaining files are still in the source; the same "
@@ -239,7 +251,38 @@ static int execute(struct command *m)
 
 enum task { TASK_IMPORT, TASK_EXPORT, TASK_RESTORE };
 
-static int run(const struct cli_args *a, enum task task, struct vs_json **ret_report)
+/* Returns the exit code. */
+static int copy_scanned(struct command *m)
+{
+    const struct cli_args *a = m->args;
+    struct copy *c = &m->copy;
+    bool has_started;
+    int code = 0;
+
+    if (a->dry_run)
+        copy_report_planned_names(c);
+    m->capacity = copy_capacity(c);
+    if (c->is_restore && !a->only_damaged)
+        code = restore_check_target(c, a->yes || a->dry_run);
+    if (code == 0 && !a->only_damaged)
+        code = check_before_start(m);
+    has_started = code == 0 && !a->dry_run;
+    if (code == 0 && c->is_restore)
+        code = restore_repair(c, a->dry_run);
+    if (code == 0 && has_started && !a->only_damaged) {
+        code = execute(m);
+        if (code == 0 && c->left == 0 && c->is_restore)
+            code = restore_record(c, m->restore.keep_s, m->restore.overdue_s);
+    }
+    code |= c->left > 0;
+    if (a->json)
+        code |= print_json(m, code == 0);
+    else if (has_started || a->dry_run)
+        print_text(m, code == 0);
+    return code;
+}
+
+static int run(const struct cli_args *a, enum task task, struct cli_restore restore)
 {
     const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
     struct command m = { .copy = { .is_import = task != TASK_EXPORT,
@@ -250,7 +293,7 @@ static int run(const struct cli_args *a, enum task task, struct vs_json **ret_re
                                    .tick = on_tick,
                                    .is_stopped = &is_stopped },
                          .args = a,
-                         .report = ret_report,
+                         .restore = restore,
                          .is_terminal = isatty(STDERR_FILENO) };
     int code;
 
@@ -263,37 +306,24 @@ static int run(const struct cli_args *a, enum task task, struct vs_json **ret_re
     if (code == 0 && task == TASK_EXPORT)
         copy_probe_export(&m.copy);
     code = code != 0 ? code : copy_scan(&m.copy);
-    if (code == 0) {
-        bool has_started;
-
-        if (a->dry_run)
-            copy_report_planned_names(&m.copy);
-        m.capacity = copy_capacity(&m.copy);
-        code = check_before_start(&m);
-        has_started = code == 0 && !a->dry_run;
-        code = (has_started ? execute(&m) : code) | (m.copy.left > 0);
-        if (a->json)
-            code |= print_json(&m, code == 0);
-        else if (has_started || a->dry_run)
-            print_text(&m, code == 0);
-    }
+    code = code != 0 ? code : copy_scanned(&m);
     for (unsigned i = 0; i < COPY_EVENTS; i++)
         vs_json_free(m.events[i]);
     copy_close(&m.copy);
-    return code == 0 && m.copy.is_restore && m.copy.damaged > 0 ? CLI_DEGRADED : code;
+    return code == 0 && m.copy.is_restore && m.copy.damaged + m.copy.lost > 0 ? CLI_DEGRADED : code;
 }
 
 int cli_import(struct cli_args *a)
 {
-    return run(a, TASK_IMPORT, NULL);
+    return run(a, TASK_IMPORT, (struct cli_restore){ 0 });
 }
 
 int cli_export(struct cli_args *a)
 {
-    return run(a, TASK_EXPORT, NULL);
+    return run(a, TASK_EXPORT, (struct cli_restore){ 0 });
 }
 
-int cli_restore_mirror(const struct cli_args *a, struct vs_json **ret_report)
+int cli_restore_mirror(const struct cli_args *a, struct cli_restore restore)
 {
-    return run(a, TASK_RESTORE, ret_report);
+    return run(a, TASK_RESTORE, restore);
 }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define PASSES_MAX 100
 #define TIME_S_MAX (INT64_C(36500) * 86400)
 
 struct command {
@@ -68,6 +69,8 @@ static int print_json(struct command *c, bool is_complete)
     vs_json_set_u64(j, "renamed", m->renamed);
     vs_json_set_u64(j, "removed", m->removed);
     vs_json_set_u64(j, "verified", m->verified);
+    if (m->without_checksum > 0)
+        vs_json_set_u64(j, "without_checksum", m->without_checksum);
     vs_json_set_u64(j, "expired_runs", m->expired);
     for (unsigned i = 0; i < MIRROR_EVENTS; i++)
         vs_json_set(j, event_words[i], vs_take(&c->events[i]));
@@ -89,7 +92,7 @@ static void print_text(const struct mirror *m, bool is_complete)
         (void)cli_fail("not complete: earlier copies that stay for now: %" PRIu64
                        "; " MIRROR_TRASH_HOLD_TEXT,
                        m->frozen);
-    else if (!is_complete)
+    else if (!is_complete && (m->no_space == 0 || !mirror_may_delete(m)))
         (void)cli_fail("not complete, so deleting and replacing wait for a later run: %s",
                        m->hold != NULL ? m->hold
                        : is_stopped    ? "interrupted"
@@ -105,53 +108,138 @@ static bool parse_time(const char *text, int64_t *ret)
     return false;
 }
 
-/* Returns the exit code. */
-static int update(struct command *c, const struct cli_args *a, const char *source,
-                  const char *destination)
+static void begin_command(struct command *c, const struct cli_args *a)
 {
     const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
-    struct mirror *m = &c->mirror;
-    int code;
 
     sigaction(SIGINT, &on_stop, NULL);
     sigaction(SIGTERM, &on_stop, NULL);
     for (unsigned i = 0; a->json && i < MIRROR_EVENTS; i++)
         c->events[i] = vs_json_array();
-    code = mirror_open(m, source, destination);
-    if (code == 0) {
-        code = mirror_run(m);
-        if (!a->json)
-            print_text(m, code == 0);
-    }
-    if (a->json)
-        code |= print_json(c, code == 0);
-    mirror_close(m);
-    return code == 0 && m->events[MIRROR_DAMAGED] > 0 ? CLI_DEGRADED : code;
 }
 
-/* The mirror is only read until the library has all its files. Returns the exit code. */
-static int restore(struct command *c, const struct cli_args *a)
+static int end_command(struct command *c, const struct cli_args *a, int code)
 {
-    const char *mirror = a->rest[0], *library = a->rest[1];
-    const int restored = cli_restore_mirror(a, a->json ? &c->restore : NULL);
+    if (a->json)
+        code |= print_json(c, code == 0);
+    mirror_close(&c->mirror);
+    return code == 0 && c->mirror.events[MIRROR_DAMAGED] > 0 ? CLI_DEGRADED : code;
+}
+
+/* A hold has its own place in the status, and an interrupted run continues next time. */
+static void record_outcome(const struct mirror *m, const struct cli_args *a, bool has_run, int code)
+{
+    const bool only_waits = m->events[MIRROR_FAILED] == 0 && (m->hold != NULL || m->frozen > 0);
+    const char *failure = NULL;
+
+    if (m->is_dry_run || m->is_called_off || is_stopped)
+        return;
+    if (!has_run)
+        failure = "refused";
+    else if (m->no_space > 0)
+        failure = "full";
+    else if (code != 0 && !only_waits)
+        failure = "failed";
+    mirror_record_failure(a->rest[0], a->rest[1], failure);
+}
+
+/* Begin another pass with the totals so far. `options` is the mirror before the first one. */
+static void reset_for_next_pass(struct command *c, const struct mirror *options)
+{
+    static const enum mirror_event repeated[] = { MIRROR_FAILED, MIRROR_BUSY, MIRROR_FOREIGN };
+    struct mirror *m = &c->mirror, next = *options;
+
+    next.adopts = false;
+    next.copied = m->copied;
+    next.written_bytes = m->written_bytes;
+    next.renamed = m->renamed;
+    next.removed = m->removed;
+    next.expired = m->expired;
+    next.events[MIRROR_DAMAGED] = m->events[MIRROR_DAMAGED];
+    mirror_close(m);
+    *m = next;
+    for (size_t i = 0; i < sizeof(repeated) / sizeof(repeated[0]); i++)
+        if (c->events[repeated[i]] != NULL) {
+            vs_json_free(c->events[repeated[i]]);
+            c->events[repeated[i]] = vs_json_array();
+        }
+}
+
+/* A pass frees space only at its end, so on a full disk another follows as long as that helps. */
+static int update(struct command *c, const struct cli_args *a)
+{
+    const struct mirror options = c->mirror;
+    struct mirror *m = &c->mirror;
+    bool has_run;
     int code;
 
-    if (a->dry_run || (restored != 0 && restored != CLI_DEGRADED)) {
-        CLI_AUTO_JSON struct vs_json *j = vs_json_object();
+    begin_command(c, a);
+    for (unsigned pass = 1;; pass++) {
+        const uint64_t freed_before = m->removed + m->expired;
 
-        vs_json_set_bool(j, "complete", false);
-        vs_json_set_bool(j, "dry_run", a->dry_run);
-        if (c->restore != NULL)
-            vs_json_set(j, "restore", vs_take(&c->restore));
-        return a->json && cli_print_json(j) != 0 ? 1 : restored;
+        has_run = mirror_open(m, a->rest[0], a->rest[1]) == 0;
+        code = has_run ? mirror_run(m) : 1;
+        if (m->no_space == 0 || m->removed + m->expired == freed_before || pass == PASSES_MAX)
+            break;
+        reset_for_next_pass(c, &options);
     }
-    c->mirror.adopts = true;
-    code = update(c, a, library, mirror);
-    if (code == 1)
-        return cli_fail("all files are restored, but the mirror was not updated; run vstackfs "
-                        "mirror --adopt %s %s",
-                        library, mirror);
-    return code != 0 ? code : restored;
+    if (has_run && !a->json)
+        print_text(m, code == 0);
+    if (m->no_space > 0)
+        mirror_advise_on_space(m);
+    record_outcome(m, a, has_run, code);
+    return end_command(c, a, code);
+}
+
+static int verify_alone(struct command *c, const struct cli_args *a)
+{
+    struct mirror *m = &c->mirror;
+    int code;
+
+    begin_command(c, a);
+    code = mirror_verify_alone(m, a->rest[0]);
+    if (!a->json && m->source.first != NULL)
+        printf("files: %" PRIu64 " verified, %" PRIu64 " damaged or missing, %" PRIu64
+               " without a checksum\n",
+               m->verified, m->events[MIRROR_DAMAGED], m->without_checksum);
+    if (!a->json && m->events[MIRROR_DAMAGED] + m->without_checksum > 0)
+        puts("with SOURCE before DEST, this command replaces such copies, and adds checksums");
+    return end_command(c, a, code);
+}
+
+/* Its JSON has the members of a run, although it makes none. */
+static int restore(struct command *c, const struct cli_args *a)
+{
+    struct mirror *m = &c->mirror;
+    struct cli_restore options = { .keep_s = m->keep_s,
+                                   .overdue_s = m->overdue_s,
+                                   .report = &c->restore };
+    int code;
+
+    if (m->is_keep_in_minutes && !m->is_confirmed) {
+        (void)cli_fail("warning: --keep is ignored; if you meant minutes, add --yes");
+        options.keep_s = 0;
+    }
+    begin_command(c, a);
+    code = cli_restore_mirror(a, options);
+    m->source.files = cli_number(c->restore, "files");
+    m->source.bytes = cli_number(c->restore, "bytes");
+    m->verified = cli_number(c->restore, "verified");
+    if (a->json && print_json(c, code == 0 || code == CLI_DEGRADED) != 0)
+        return 1;
+    return code;
+}
+
+/* Return what is wrong with the combination of arguments, or NULL. */
+static const char *usage_error(const struct cli_args *a)
+{
+    if (a->forget && (a->dry_run || a->restore))
+        return "--forget does not go with --dry-run or --restore; nothing was changed";
+    if (a->only_damaged && !a->restore)
+        return "--damaged needs --restore; nothing was changed";
+    if (a->rest_count == 1 && (!a->verify || a->restore || a->forget))
+        return "missing DEST; usage: vstackfs mirror SOURCE DEST";
+    return NULL;
 }
 
 int cli_mirror(struct cli_args *a)
@@ -173,11 +261,13 @@ int cli_mirror(struct cli_args *a)
     if (!parse_time(a->keep, &m->keep_s))
         return 2;
     m->is_keep_in_minutes = a->keep != NULL && strchr(a->keep, 'm') != NULL;
-    if (a->forget && (a->dry_run || a->restore)) {
-        (void)cli_fail("--forget does not go with --dry-run or --restore; nothing was changed");
+    if (usage_error(a) != NULL) {
+        (void)cli_fail("%s", usage_error(a));
         return 2;
     }
     if (a->forget)
         return mirror_forget(a->rest[0], a->rest[1]);
-    return a->restore ? restore(&c, a) : update(&c, a, a->rest[0], a->rest[1]);
+    if (a->rest_count == 1)
+        return verify_alone(&c, a);
+    return a->restore ? restore(&c, a) : update(&c, a);
 }

@@ -60,10 +60,13 @@ struct copy_entry {
 };
 
 enum copy_event {
-    COPY_LEFT,    /* It failed, and the source is still there. */
-    COPY_RENAMED, /* It was stored under another name. */
-    COPY_SKIPPED, /* It belongs to V-Stack, or to the source's kind of file system. */
-    COPY_DAMAGED, /* A mirror knows that this copy is damaged. It is copied all the same. */
+    COPY_LEFT,     /* It failed, and the source is still there. */
+    COPY_RENAMED,  /* It was stored under another name. */
+    COPY_SKIPPED,  /* It belongs to V-Stack, or to the source's kind of file system. */
+    COPY_DAMAGED,  /* A mirror knows that this copy is damaged. It is copied all the same. */
+    COPY_REPAIRED, /* A restore has repaired this file of the library. */
+    COPY_LOST,     /* It has found no copy for that. */
+    COPY_SETTING,  /* It has not applied a setting. */
     COPY_EVENTS,
 };
 
@@ -78,6 +81,9 @@ struct copy {
     void (*tick)(struct copy *c); /* several times a second */
     atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */
 
+    struct {
+        bool is_empty, was_mirrored;
+    } target; /* of a restore */
     struct copy_library library;
     struct copy_root sources[COPY_ROOTS_MAX], destinations[COPY_ROOTS_MAX];
     unsigned source_count, destination_count;
@@ -86,9 +92,10 @@ struct copy {
     uint64_t files, bytes; /* found by the scan */
     uint64_t needed_bytes; /* for what the destinations do not have yet */
     _Atomic uint64_t done_bytes, written_bytes, copied, identical, deleted, left, skipped;
-    _Atomic uint64_t damaged, trashed; /* `trashed`: an export could not bypass the trash */
-    pthread_mutex_t directory_lock;    /* guards `made_on`; taken before `lock` */
-    pthread_mutex_t lock;              /* guards `state` */
+    _Atomic uint64_t damaged, trashed;         /* `trashed`: an export could not bypass the trash */
+    _Atomic uint64_t repaired, lost, verified; /* `verified`: it matched the checksum of a mirror */
+    pthread_mutex_t directory_lock;            /* guards `made_on`; taken before `lock` */
+    pthread_mutex_t lock;                      /* guards `state` */
 };
 
 /* Open the directories, and refuse those that overlap or belong to V-Stack. These three return the
@@ -127,6 +134,10 @@ const char *copy_stored_name(const struct copy_root *root, const struct copy_ent
 /* Open the copy of a directory, as copy_open_directory() does. */
 int copy_open_stored(const struct copy_root *root, const struct copy_entry *dir, bool syncs);
 
+/* Open a file or directory of a source, as copy_open() does. */
+int copy_open_source(const struct copy *c, const struct copy_entry *e, struct stat *ret);
+/* Whether it has nothing but what a new library or file system has. */
+bool copy_directory_is_empty(int fd);
 /* Create a directory and its parents in a destination. Returns a descriptor. */
 int copy_directory_make(struct copy *c, struct copy_entry *dir, unsigned destination,
                         char why[VS_WHY_BYTES]);

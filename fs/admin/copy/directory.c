@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/restore.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -84,6 +85,8 @@ static int prepare(struct copy *c, const struct copy_entry *dir, unsigned destin
                           "the directory %s grants more access in the destination; give both the "
                           "same owner, mode and ACL",
                           dir->path);
+    if (c->is_restore) /* before its files, so that they get its scheme at once */
+        restore_own_settings(c, dir, fd, copy_is_unfinished(fd, NULL));
     return 0;
 }
 
@@ -160,22 +163,27 @@ static bool is_managed_name(const void *arg, int dir, const char *name)
     return strcmp(name, "inbox") == 0 || strcmp(name, VS_LOST_AND_FOUND) == 0;
 }
 
-static int copy_top(const struct copy *c, const struct copy_root *from, const struct copy_root *to)
+bool copy_directory_is_empty(int fd)
 {
-    const bool is_empty = vs_dir_has_only_matching(to->fd, ".", is_managed_name, NULL, NULL) == 1;
+    return vs_dir_has_only_matching(fd, ".", is_managed_name, NULL, NULL) == 1;
+}
+
+static int copy_top(const struct copy_root *from, const struct copy_root *to)
+{
+    const bool is_empty = copy_directory_is_empty(to->fd);
     char why[VS_WHY_BYTES];
     struct stat theirs, ours;
 
     if (fstat(from->fd, &theirs) < 0 || fstat(to->fd, &ours) < 0)
         return cli_fail("%s: %s", to->path, strerror(errno));
-    if (c->is_restore || (is_empty && (geteuid() == 0 || geteuid() == theirs.st_uid))) {
+    if (is_empty && (geteuid() == 0 || geteuid() == theirs.st_uid)) {
         if (copy_attributes(from->fd, &theirs, to->fd, why) < 0)
             return cli_fail("%s: %s; run this as root", from->path, why);
         return fsync(to->fd) < 0 ? cli_fail("%s: %s", to->path, strerror(errno)) : 0;
     }
     if (copy_directory_is_wider(&theirs, &ours) || copy_acl_is_missing(from->fd, to->fd))
-        (void)cli_fail("warning: %s grants more access than the mirror %s; vstackfs mirror "
-                       "--restore also restores its owner, mode and ACL",
+        (void)cli_fail("warning: %s grants more access than the mirror %s; give both the same "
+                       "owner, mode and ACL",
                        to->path, from->path);
     return 0;
 }
@@ -184,9 +192,15 @@ int copy_directory_top(struct copy *c)
 {
     int code = 0;
 
+    if (c->is_restore) {
+        code = restore_top_permissions(c);
+        if (code == 0)
+            restore_library_settings(c);
+        return code;
+    }
     for (unsigned d = 0; code == 0 && c->sources->is_mirror && d < c->destination_count; d++)
         if (!copy_has_limit(&c->destinations[d], COPY_NO_MODES))
-            code = copy_top(c, c->sources, &c->destinations[d]);
+            code = copy_top(c->sources, &c->destinations[d]);
     return code;
 }
 

@@ -4,14 +4,22 @@
 #include "fs/admin/copy/mirror.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "fs/admin/copy/mirror_settings.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
+/* A full disk says nothing against the source, and only deletions can cure it. A file that did not
+ * fit keeps its earlier copy. */
 bool mirror_may_delete(const struct mirror *m)
 {
-    return m->hold == NULL && m->events[MIRROR_FAILED] == 0 && !*m->source.is_stopped;
+    return m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped;
+}
+
+static bool is_complete(const struct mirror *m)
+{
+    return mirror_may_delete(m) && m->no_space == 0 && m->frozen == 0;
 }
 
 static void fail(struct mirror *m, const struct copy *side, const struct copy_entry *e,
@@ -123,7 +131,7 @@ static void place(struct mirror *m, struct copy_entry *e, bool is_last)
         !(S_ISDIR(e->mode) || m->files[e->first_link->number].has_copy))
         return;
     r = S_ISDIR(e->mode) ? place_directory(m, e) : place_file(m, e);
-    if (r == -EEXIST && (!is_last || !mirror_may_delete(m) || m->frozen > 0))
+    if (r == -EEXIST && (!is_last || !is_complete(m)))
         return;
     e->state = r == 0 ? COPY_DONE : COPY_FAILED;
     if (r == -EEXIST && twin != NULL && m->events[MIRROR_BUSY] > 0)
@@ -266,6 +274,16 @@ static void save_paths(struct mirror *m, bool is_final)
         fail(m, &m->target, m->target.first, "cannot save the list of its paths", r);
 }
 
+static void save_settings(struct mirror *m)
+{
+    const int r = m->is_dry_run ? 0
+                                : mirror_settings_save_library(m->named.fd, mirror_folder(m),
+                                                               m->root, m->state);
+
+    if (r < 0)
+        fail(m, &m->target, m->target.first, "cannot save the library's settings", r);
+}
+
 static uint64_t count_damaged(const struct mirror *m)
 {
     uint64_t count = 0;
@@ -291,22 +309,19 @@ static void keep_frozen_names(struct mirror *m)
     }
 }
 
-static bool is_complete(const struct mirror *m)
-{
-    return mirror_may_delete(m) && m->frozen == 0;
-}
-
 int mirror_run(struct mirror *m)
 {
     if (!mirror_claim_names(m))
         return cli_fail("too many files for one run; mirror one directory at a time");
     save_paths(m, false);
+    save_settings(m);
     add_all(m);
+    if (!m->is_dry_run && !*m->source.is_stopped && !m->has_lost_snapshot)
+        (void)mirror_record_share(m);
     mirror_check_hold(m);
     if (mirror_may_delete(m))
         keep_frozen_names(m);
-    /* A full disk must not prevent the expiry that frees it. */
-    if (m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped)
+    if (mirror_may_delete(m))
         mirror_expire(m);
     if (m->is_dry_run) {
         mirror_preview(m);

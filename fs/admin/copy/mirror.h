@@ -16,8 +16,10 @@
 #include "fs/admin/copy/mirror_paths.h"
 #include "fs/admin/copy/mirror_rules.h"
 
-#define MIRROR_NEVER           INT64_MAX
-#define MIRROR_TRASH_HOLD_TEXT "the library has a trash hold; see vstackfs trash ls"
+#define MIRROR_NEVER             INT64_MAX
+#define MIRROR_OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
+#define MIRROR_KEEP_S_UNKNOWN    (INT64_C(40000) * 86400) /* more than --keep accepts */
+#define MIRROR_TRASH_HOLD_TEXT   "the library has a trash hold; see vstackfs trash ls"
 
 enum mirror_event {
     MIRROR_FAILED,
@@ -66,6 +68,9 @@ struct mirror {
     struct mirror_mark mark;
     struct mirror_settings settings;
     struct mirror_paths paths; /* as of the start */
+    struct mirror_share share; /* of the copies that it reads */
+    uint64_t began_ms;         /* before its snapshot */
+    bool is_called_off;        /* by the user, or because another run is at work */
     char snapshot[64];         /* that `source` reads, or "" */
     bool has_lost_snapshot;
     struct vs_json *record;
@@ -77,13 +82,20 @@ struct mirror {
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
     uint64_t events[MIRROR_EVENTS], no_space;
-    uint64_t copied, written_bytes, renamed, removed, verified, expired;
+    uint64_t copied, written_bytes, renamed, removed, verified, expired, without_checksum;
 };
 
 /* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
 int mirror_open(struct mirror *m, const char *source, const char *destination);
 int mirror_run(struct mirror *m);
 void mirror_close(struct mirror *m);
+/* In place of mirror_open() and mirror_run(): check the mirror at `path` without its library. */
+int mirror_verify_alone(struct mirror *m, const char *path);
+/* Let the status of the library show a run that was "refused", has "failed" or found its disk
+ * "full". NULL takes that back. It concerns all disks that take turns at `destination`. */
+void mirror_record_failure(const char *source, const char *destination, const char *failure);
+/* Say how to get space on a full destination. */
+void mirror_advise_on_space(struct mirror *m);
 int mirror_forget(const char *source, const char *destination);
 
 /* ---- between the parts: mirror_record.c ---- */
@@ -98,11 +110,18 @@ struct vs_json *mirror_records(const char *mount);
 /* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
 const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
                                          const char *text);
-/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These three return the
+/* Make a record with the history of `old`, which may be NULL. */
+struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
+                                  const char *identity, const char *destination);
+/* A NULL `record` is removed. Returns the exit code. */
+int mirror_record_save(const char *mount, const char *id, const struct vs_json *record);
+/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
  * exit code. */
 int mirror_record_begin(struct mirror *m, const struct vs_json *old);
 /* Save the number of copies that are known to be damaged, if it has changed. */
 int mirror_record_damage(struct mirror *m, uint64_t count);
+/* Save that the run has read its share of the copies. */
+int mirror_record_share(struct mirror *m);
 /* Save that the run was complete. */
 int mirror_complete(struct mirror *m);
 

@@ -4,6 +4,7 @@
  * because a restored library uses content versions a second time. Nothing is deleted here. */
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror.h"
+#include "fs/admin/copy/mirror_settings.h"
 #include "fs/mount/snapshot/names.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -44,8 +45,11 @@ struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry 
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES])
 {
     struct stat copy;
-    int r = copy_xattrs_prune(from, to);
+    int r = mirror_settings_save_own(from, st, to, why);
 
+    if (r < 0)
+        return r;
+    r = copy_xattrs_prune(from, to);
     if (r == 0 && fstat(to, &copy) == 0 && mirror_looks_equal(st, &copy) &&
         copy_attributes_match(from, st, to))
         return 0;
@@ -122,6 +126,21 @@ static int mark_damaged(struct fetch *f, int fd, struct mirror_name *n)
     return 0;
 }
 
+/* Whether a copy that looks right must still be compared with its source. In its turn it is read,
+ * and its checksum spares the library's disks. */
+static bool is_in_doubt(struct fetch *f, int fd)
+{
+    if (f->m->verifies)
+        return true;
+    if (!mirror_share_has(f->m->share, snapshot_ino(f->entry->identity[1])))
+        return false;
+    if (!mirror_has_checksum(fd) || read_content(f, fd, -1, &f->digests, true) < 0 ||
+        mirror_check_checksum(fd, (uint64_t)f->st.st_size, &f->digests) < 0)
+        return true;
+    f->m->verified++;
+    return false;
+}
+
 /* Returns 1 if `name` in `dir` is a copy of the source; its attributes are then up to date. `n` is
  * NULL for a staged file. */
 static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_name *n)
@@ -145,7 +164,7 @@ static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_na
     if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0 ||
         (S_ISLNK(st.st_mode) && !copy_is_same_link(f->source, fd)))
         return 0;
-    if (S_ISREG(st.st_mode) && (m->verifies || !is_same_origin || !looks_equal)) {
+    if (S_ISREG(st.st_mode) && (!is_same_origin || !looks_equal || is_in_doubt(f, fd))) {
         r = read_content(f, f->source, -1, &f->digests, true);
         r = unless_changed(f, r < 0 ? r : read_back(f, fd));
         f->m->verified += r == 0;
@@ -153,6 +172,8 @@ static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_na
             return mark_damaged(f, fd, n);
         if (r < 0)
             return r == -EILSEQ ? 0 : r;
+        if (!m->is_dry_run) /* Without it, the copy is compared again in its next turn. */
+            (void)mirror_set_checksum(fd, (uint64_t)st.st_size, &f->digests);
     }
     if (m->is_dry_run)
         return 1;
@@ -229,6 +250,9 @@ static int fill(struct fetch *f, int fd)
         return r;
     if (is_regular && (r = mirror_set_origin(f->m->mark.id, fd, f->file->identity)) < 0)
         return fail(f, r, "cannot mark the copy");
+    if (is_regular && (r = mirror_set_checksum(fd, (uint64_t)f->st.st_size, &f->digests)) < 0)
+        return fail(f, r, "cannot record the checksum of the copy");
+    (void)mirror_settings_save_own(f->source, &f->st, fd, f->refused);
     (void)copy_attributes(f->source, &f->st, fd, f->refused);
     if (is_regular && fsync(fd) < 0)
         return fail(f, -errno, "cannot write the copy");

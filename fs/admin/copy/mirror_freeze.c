@@ -2,7 +2,7 @@
 #include "fs/admin/copy/mirror_freeze.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
-#include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/trash.h"
 #include "fs/mount/trash/request.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -65,21 +65,12 @@ static int add_entry(struct mirror_freeze *f, const struct vs_json *entry)
     return 0;
 }
 
-/* Return the response to a request that only reads, or NULL. */
-static struct vs_json *read_trash(const char *mount, enum trash_verb verb)
-{
-    VS_AUTO_FD int fd = cli_open_control(mount, TRASH_FILE_NAME, O_RDONLY);
-    const struct trash_request q = { .verb = verb, .days = -1 };
-    struct vs_json *response = NULL;
-
-    if (fd >= 0 && ioctl(fd, TRASH_IOCTL, &q) == 0)
-        (void)cli_control_read(fd, mount, &response);
-    return response;
-}
-
 int mirror_freeze_add(struct mirror_freeze *f, const char *mount)
 {
-    CLI_AUTO_JSON struct vs_json *totals = read_trash(mount, TRASH_CONFIG), *list = NULL;
+    CLI_AUTO_JSON struct vs_json *totals = copy_trash_ask(
+                                     mount,
+                                     &(struct trash_request){ .verb = TRASH_CONFIG, .days = -1 }),
+                                 *list = NULL;
     const struct vs_json *trash = vs_json_get(totals, "trash");
     /* For a mount of version 1.1, every hold is an alarm. */
     const bool knows_alarms =
@@ -90,7 +81,7 @@ int mirror_freeze_add(struct mirror_freeze *f, const char *mount)
         return -EIO;
     if (cli_number(trash, "alarm_files") == 0)
         return 0;
-    list = read_trash(mount, TRASH_LIST);
+    list = copy_trash_ask(mount, &(struct trash_request){ .verb = TRASH_LIST });
     if (vs_json_get(list, "entries") == NULL)
         return -EIO;
     for (const struct vs_json *e = vs_json_first(vs_json_get(list, "entries")); r == 0 && e != NULL;

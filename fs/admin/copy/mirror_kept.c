@@ -230,6 +230,8 @@ void mirror_expire(struct mirror *m)
 
     VS_ASSERT(m->hold == NULL);
     x.before_s = expiry_limit_s(m, m->settings.keep_s);
+    if (m->no_space > 0 && m->settings.keep_s == 1) /* It includes the files of the last second. */
+        x.before_s = INT64_MAX;
     visit_all(m, KEPT, expire_run, &x);
 }
 
@@ -294,6 +296,28 @@ static int count_run(struct mirror *m, int dir, const char *name, struct expiry 
     return r;
 }
 
+void mirror_advise_on_space(struct mirror *m)
+{
+    struct expiry all = { .from_s = INT64_MIN, .before_s = INT64_MAX };
+    const char *path = m->target.sources->path;
+    char size[CLI_SIZE_BYTES];
+
+    visit_all(m, KEPT, count_run, &all);
+    if (all.tally.bytes == 0) {
+        (void)cli_fail("%s is full, and has no old files that could go; it needs more space, or a "
+                       "smaller SOURCE",
+                       path);
+        return;
+    }
+    (void)cli_fail(
+        "%s is full. It keeps %s of deleted and replaced files in " COPY_MIRROR_DIRECTORY "/" KEPT
+        ". If you need none of them, a run with --keep 1s deletes them for good; then go back to "
+        "--keep %" PRId64 "d. Otherwise use a larger disk",
+        path, cli_size(all.tally.bytes, size),
+        m->settings.keep_s == MIRROR_KEEP_S_UNKNOWN ? 30
+                                                    : (m->settings.keep_s + DAY_S - 1) / DAY_S);
+}
+
 static void warn_of_short_trash(const struct mirror *m)
 {
     const struct copy_library *l = &m->target.library;
@@ -322,6 +346,9 @@ int mirror_choose_keep(struct mirror *m)
         warn_of_short_trash(m);
         return 0;
     }
+    if (m->settings.keep_s == MIRROR_KEEP_S_UNKNOWN)
+        (void)cli_fail("warning: it is unknown how long this mirror was to keep old files, so none "
+                       "expire until a run has --keep, such as --keep 30d");
     if (m->settings.keep_s < DAY_S)
         (void)cli_fail("warning: old files are kept for less than a day (%" PRId64
                        " s); the unit m "

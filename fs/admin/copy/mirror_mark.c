@@ -1,6 +1,8 @@
 /* mirror_mark: see the header. */
 #include "fs/admin/copy/mirror_mark.h"
 #include "common/base/decimal.h"
+#include "common/base/hex.h"
+#include "common/base/sha.h"
 #include "fs/admin/copy/file.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -15,6 +17,7 @@
 #define SETTINGS_XATTR "user.vstackfs.settings" /* "KEEP OVERDUE SEEN GAP_START GAP_END" */
 #define ORIGIN_XATTR   "user.vstackfs.origin"   /* "ID IDENTITY" */
 #define WITNESS_XATTR  "user.vstackfs.witness"  /* see settings_fields() */
+#define CHECKSUM_XATTR "user.vstackfs.checksum" /* "SIZE DIGEST" */
 #define VALUE_BYTES    128
 #define SECONDS_MAX    (UINT64_C(1) << 48)
 
@@ -191,4 +194,42 @@ struct mirror_version mirror_version_parse(const char *identity)
     if (*rest == '-')
         v.version = strtoull(rest + 1, &rest, 16);
     return v;
+}
+
+static void format_checksum(uint64_t size, const struct vs_buf *digests, char ret[VALUE_BYTES])
+{
+    char hex[2 * VS_SHA256_BYTES + 1];
+    uint8_t digest[VS_SHA256_BYTES];
+
+    vs_sha256(digests->data, digests->len, digest);
+    vs_hex(digest, sizeof(digest), hex);
+    snprintf(ret, VALUE_BYTES, "%" PRIu64 " %s", size, hex);
+}
+
+int mirror_set_checksum(int fd, uint64_t size, const struct vs_buf *digests)
+{
+    char text[VALUE_BYTES];
+
+    if (mirror_check_checksum(fd, size, digests) == 0)
+        return 0;
+    format_checksum(size, digests, text);
+    return write_text(fd, CHECKSUM_XATTR, text);
+}
+
+bool mirror_has_checksum(int fd)
+{
+    char text[VALUE_BYTES];
+
+    return read_text(fd, CHECKSUM_XATTR, text) == 0;
+}
+
+int mirror_check_checksum(int fd, uint64_t size, const struct vs_buf *digests)
+{
+    char recorded[VALUE_BYTES], actual[VALUE_BYTES];
+    const int r = read_text(fd, CHECKSUM_XATTR, recorded);
+
+    if (r < 0)
+        return r;
+    format_checksum(size, digests, actual);
+    return strcmp(recorded, actual) == 0 ? 0 : -EILSEQ;
 }

@@ -5,11 +5,13 @@
 #ifndef VS_FS_ADMIN_COPY_MIRROR_MARK_H
 #define VS_FS_ADMIN_COPY_MIRROR_MARK_H
 
+#include "common/base/buf.h"
 #include "common/base/clock_gap.h"
 #include "common/base/clock_witness.h"
 #include "fs/mount/report/mirrors.h"
 #include <stdbool.h>
 
+#define MIRROR_CHECKSUM_TEXT    "it does not match the checksum that the mirror has recorded"
 #define MIRROR_ID_BYTES         17
 #define MIRROR_ORIGIN_DIRECTORY "directory" /* These two take the place of an identity. */
 #define MIRROR_ORIGIN_DAMAGED   "damaged"
@@ -50,6 +52,11 @@ int mirror_set_origin(const char *id, int fd, const char *identity);
 /* The identity of a link or special file is only its inode. */
 struct mirror_version mirror_version_parse(const char *identity);
 
+/* The checksum of a copy is made from its size and the `digests` of copy_content(). */
+int mirror_set_checksum(int fd, uint64_t size, const struct vs_buf *digests);
+bool mirror_has_checksum(int fd);
+/* -ENODATA: it has none; -EILSEQ: it has another one. */
+int mirror_check_checksum(int fd, uint64_t size, const struct vs_buf *digests);
 /* Let the owner write to a file or directory. mirror_attributes() restores its mode. */
 void mirror_make_writable(int fd);
 

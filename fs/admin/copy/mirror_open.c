@@ -7,13 +7,13 @@
 #include "common/base/list.h"
 #include "common/base/rand.h"
 #include "fs/admin/copy/mirror.h"
+#include "fs/admin/copy/probe.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/file.h>
 
-#define KEEP_S_DEFAULT    (INT64_C(30) * 86400)
-#define OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
+#define KEEP_S_DEFAULT (INT64_C(30) * 86400)
 
 const char *mirror_folder(const struct mirror *m)
 {
@@ -59,6 +59,16 @@ static int pair_new(struct mirror *m, const struct vs_json *records)
     return copy_confirm_system_disk(m->target.sources, m->is_confirmed || m->is_dry_run);
 }
 
+/* The disk changes hands only if its former library has not used it since the restore. */
+static bool was_restored_here(const struct mirror *m, const struct vs_json *record,
+                              const char *identity)
+{
+    uint64_t runs;
+
+    return vs_json_get_u64(record, "restored_runs", &runs) == 0 && runs == m->mark.runs &&
+           strcmp(cli_text(record, "source_identity"), identity) == 0;
+}
+
 static int pair_existing(const struct mirror *m, const struct vs_json *record, const char *identity)
 {
     const char *path = m->target.sources->path, *source = m->named.path;
@@ -90,8 +100,14 @@ static int load_settings(struct mirror *m, const struct vs_json *record)
             .clock.seen_s = (int64_t)cli_number(record, "completed_s"),
         };
     else if (r == -ENODATA)
-        m->settings =
-            (struct mirror_settings){ .keep_s = KEEP_S_DEFAULT, .overdue_s = OVERDUE_S_DEFAULT };
+        m->settings = (struct mirror_settings){ .keep_s = m->mark.runs == 0 ? KEEP_S_DEFAULT
+                                                                            : MIRROR_KEEP_S_UNKNOWN,
+                                                .overdue_s = MIRROR_OVERDUE_S_DEFAULT };
+    /* A restore leaves its options to the next run. */
+    if (m->keep_s == 0)
+        m->keep_s = (int64_t)cli_number(record, "next_keep_s");
+    if (vs_json_get(record, "next_overdue_s") != NULL)
+        m->settings.overdue_s = (int64_t)cli_number(record, "next_overdue_s");
     if (m->overdue_s != 0)
         m->settings.overdue_s = m->overdue_s == MIRROR_NEVER ? 0 : m->overdue_s;
     return 0;
@@ -191,12 +207,15 @@ static int pair(struct mirror *m, const char *identity)
     record = mirror_record_find(records, "id", m->mark.id);
     if (record == NULL && vs_json_count(vs_json_get(records, "mirrors")) >= MIRRORS_MAX)
         return cli_fail("%s: too many mirrors; use --forget on one", m->named.path);
+    if (was_restored_here(m, record, identity))
+        m->adopts = true;
     if ((is_first ? pair_new(m, records) : pair_existing(m, record, identity)) != 0)
         return 1;
     if (load_settings(m, record) != 0 || open_state(m) != 0)
         return 1;
     mirror_observe_clock(m, cli_number(records, "running_s"));
-    if (mirror_choose_keep(m) != 0)
+    m->is_called_off = mirror_choose_keep(m) != 0;
+    if (m->is_called_off)
         return 1;
     if (!m->is_dry_run && begin_run(m, record, identity, is_first) != 0)
         return 1;
@@ -232,8 +251,11 @@ static int open_target(struct mirror *m, const char *identity)
     t->sources[t->source_count++] = m->source.destinations[0];
     m->source.destination_count = 0;
     m->root = t->sources->fd;
-    if (flock(m->root, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
+    m->is_called_off = flock(m->root, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+    if (m->is_called_off)
         return cli_fail("%s: another run is using it", path);
+    if (copy_probe_check_mirror(t->sources) != 0)
+        return 1;
     if (mirror_identity(m->root, theirs) == 0) {
         if (strncmp(theirs, identity, strcspn(identity, "-") + 1) == 0)
             return cli_fail("%s: it is in the same library as the source", path);

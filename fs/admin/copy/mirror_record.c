@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/xattr.h>
 
+#define DAY_S            86400
 #define VALUE_BYTES      128
 #define METADATA_WAIT_MS 600000
 #define METADATA_POLL_US 500000
@@ -74,8 +75,7 @@ const struct vs_json *mirror_record_find(const struct vs_json *records, const ch
     return found;
 }
 
-/* A NULL `record` is removed. Returns the exit code. */
-static int save_record(const char *mount, const char *id, const struct vs_json *record)
+int mirror_record_save(const char *mount, const char *id, const struct vs_json *record)
 {
     VS_AUTO_FREE char *text = record != NULL ? vs_json_print(record, false) : strdup("");
     VS_AUTO_FD int fd = open(mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -90,23 +90,100 @@ static int save_record(const char *mount, const char *id, const struct vs_json *
     return 0;
 }
 
+static void copy_number(const struct vs_json *from, const char *key, struct vs_json *to)
+{
+    if (vs_json_get(from, key) != NULL)
+        vs_json_set_u64(to, key, cli_number(from, key));
+}
+
+struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
+                                  const char *identity, const char *destination)
+{
+    static const char *const kept[] = { "created_s",
+                                        "runs",
+                                        "restored_runs",
+                                        "keep_s",
+                                        "overdue_s",
+                                        "completed_s",
+                                        "completed_running_s",
+                                        "state_of_ms",
+                                        "verified_s",
+                                        "scrubbed_day",
+                                        "damaged" };
+    struct vs_json *j = vs_json_object();
+
+    vs_json_set_text(j, "source", folder);
+    vs_json_set_text(j, "source_identity", identity);
+    vs_json_set_text(j, "destination", destination);
+    vs_json_set_u64(j, "runs", 0);
+    vs_json_set_u64(j, "created_s", now_s());
+    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
+        copy_number(old, kept[i], j);
+    return j;
+}
+
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
 {
-    static const char *const kept[] = { "created_s", "completed_s", "completed_running_s",
-                                        "verified_s", "damaged" };
-    struct vs_json *j = m->record = vs_json_object();
+    struct vs_json *j =
+        mirror_record_new(old, mirror_folder(m), m->mark.source, m->target.sources->path);
 
-    vs_json_set_text(j, "source", mirror_folder(m));
-    vs_json_set_text(j, "source_identity", m->mark.source);
-    vs_json_set_text(j, "destination", m->target.sources->path);
+    m->record = j;
+    m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
+    if (m->target.library.status ==
+        NULL) /* A library scrubs itself, and its reads may cost money. */
+        m->share = mirror_share_after(cli_number(old, "scrubbed_day"), now_s() / DAY_S);
     vs_json_set_u64(j, "runs", m->mark.runs);
-    vs_json_set_u64(j, "created_s", now_s());
     vs_json_set_u64(j, "keep_s", (uint64_t)m->settings.keep_s);
     vs_json_set_u64(j, "overdue_s", (uint64_t)m->settings.overdue_s);
-    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
-        if (vs_json_get(old, kept[i]) != NULL)
-            vs_json_set_u64(j, kept[i], cli_number(old, kept[i]));
-    return save_record(m->source.library.mount, m->mark.id, j);
+    if (vs_json_get(old, "failure") != NULL) /* It stays until this run has done better. */
+        vs_json_set_text(j, "failure", cli_text(old, "failure"));
+    return mirror_record_save(m->source.library.mount, m->mark.id, j);
+}
+
+int mirror_record_share(struct mirror *m)
+{
+    if (m->share.last_day == cli_number(m->record, "scrubbed_day"))
+        return 0;
+    vs_json_set_u64(m->record, "scrubbed_day", m->share.last_day);
+    return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
+}
+
+static void set_failure(const char *mount, const struct vs_json *old, const char *failure)
+{
+    CLI_AUTO_JSON struct vs_json *j = NULL;
+
+    if (failure == NULL && vs_json_get(old, "failure") == NULL)
+        return;
+    j = mirror_record_new(old, cli_text(old, "source"), cli_text(old, "source_identity"),
+                          cli_text(old, "destination"));
+    copy_number(old, "next_keep_s", j);
+    copy_number(old, "next_overdue_s", j);
+    if (failure != NULL)
+        vs_json_set_text(j, "failure", failure);
+    (void)mirror_record_save(mount, cli_text(old, "id"), j);
+}
+
+static bool has_same_member(const struct vs_json *a, const struct vs_json *b, const char *key)
+{
+    return strcmp(cli_text(a, key), cli_text(b, key)) == 0;
+}
+
+void mirror_record_failure(const char *source, const char *destination, const char *failure)
+{
+    VS_AUTO_FREE char *from = realpath(source, NULL), *to = realpath(destination, NULL);
+    CLI_AUTO_JSON struct vs_json *records = NULL, *run = NULL;
+    char mount[CLI_PATH_BYTES];
+    const char *below;
+
+    if (from == NULL || !cli_mount_of(from, mount))
+        return;
+    below = from + strlen(mount);
+    run = mirror_record_new(NULL, below + (*below == '/'), "", to != NULL ? to : destination);
+    records = mirror_records(mount);
+    for (const struct vs_json *r = vs_json_first(vs_json_get(records, "mirrors")); r != NULL;
+         r = vs_json_next(r))
+        if (has_same_member(r, run, "source") && has_same_member(r, run, "destination"))
+            set_failure(mount, r, failure);
 }
 
 int mirror_record_damage(struct mirror *m, uint64_t count)
@@ -114,7 +191,7 @@ int mirror_record_damage(struct mirror *m, uint64_t count)
     if (m->is_dry_run || count == cli_number(m->record, "damaged"))
         return 0;
     vs_json_set_u64(m->record, "damaged", count);
-    return save_record(m->source.library.mount, m->mark.id, m->record);
+    return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
 }
 
 /* A library sends its metadata to its nodes in the background. Until then, the new names would be
@@ -142,10 +219,11 @@ int mirror_complete(struct mirror *m)
     if (m->target.library.status != NULL && await_metadata_copy(m) != 0)
         return 1;
     vs_json_set_u64(m->record, "completed_s", now_s());
+    vs_json_set_u64(m->record, "state_of_ms", m->began_ms);
     vs_json_set_u64(m->record, "completed_running_s", (uint64_t)m->settings.library_running_s);
     if (m->verifies)
         vs_json_set_u64(m->record, "verified_s", now_s());
-    return save_record(m->source.library.mount, m->mark.id, m->record);
+    return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
 }
 
 int mirror_forget(const char *source, const char *destination)
@@ -161,5 +239,5 @@ int mirror_forget(const char *source, const char *destination)
     record = mirror_record_find(records, "destination", path != NULL ? path : destination);
     if (record == NULL)
         return cli_fail("%s: no such mirror; vstackfs status lists them", destination);
-    return save_record(mount, cli_text(record, "id"), NULL);
+    return mirror_record_save(mount, cli_text(record, "id"), NULL);
 }

@@ -13,3 +13,28 @@ enum mirror_claim mirror_claim_decide(const struct mirror_evidence *e)
         return MIRROR_CLAIM_OWN;
     return MIRROR_CLAIM_UNPROVEN;
 }
+
+struct mirror_share mirror_share_after(uint64_t done_day, uint64_t today)
+{
+    const bool has_days = done_day != 0 && done_day < today;
+
+    return (struct mirror_share){ .last_day = today, .days = has_days ? today - done_day : 0 };
+}
+
+bool mirror_share_has(struct mirror_share share, uint64_t inode)
+{
+    const uint64_t days_since_turn = (share.last_day + inode) % MIRROR_SCRUB_DAYS;
+
+    return days_since_turn < share.days;
+}
+
+mode_t mirror_narrowed_mode(const struct stat *mirrored, const struct stat *target,
+                            bool has_same_acl)
+{
+    const mode_t enters = S_IROTH | S_IXOTH;
+    const bool is_same_group = has_same_acl && mirrored->st_gid == target->st_gid;
+    const mode_t others_lack = ~mirrored->st_mode & enters;
+    const mode_t group_lacks = is_same_group ? ~(mirrored->st_mode >> 3) & enters : others_lack;
+
+    return target->st_mode & ~(others_lack | group_lacks << 3);
+}

@@ -1,10 +1,13 @@
-/* mirror_rules: decides which names in a mirror it may delete.
+/* mirror_rules: decides which names in a mirror it may delete, which copies a run reads, and what
+ * access a restore leaves.
  *
  * Pure. */
 #ifndef VS_FS_ADMIN_COPY_MIRROR_RULES_H
 #define VS_FS_ADMIN_COPY_MIRROR_RULES_H
 
 #include <stdbool.h>
+#include <stdint.h>
+#include <sys/stat.h>
 
 enum mirror_claim {
     /* The mirror did not make it. It is never touched, and blocks its path. */
@@ -27,5 +30,21 @@ struct mirror_evidence {
 };
 
 enum mirror_claim mirror_claim_decide(const struct mirror_evidence *e);
+
+#define MIRROR_SCRUB_DAYS 90 /* in which each copy is read once */
+
+/* A run reads the copies whose turn is one of the `days` that end with `last_day`. */
+struct mirror_share {
+    uint64_t last_day, days;
+};
+
+/* Days count from 1970. `done_day` is the `last_day` of the previous share; 0: there was none. */
+struct mirror_share mirror_share_after(uint64_t done_day, uint64_t today);
+bool mirror_share_has(struct mirror_share share, uint64_t inode);
+
+/* Return the mode of the directory `target` without the access of those whom `mirrored` keeps out.
+ * `has_same_acl`: their group bits mean the same. */
+mode_t mirror_narrowed_mode(const struct stat *mirrored, const struct stat *target,
+                            bool has_same_acl);
 
 #endif

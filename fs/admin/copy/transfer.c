@@ -6,6 +6,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/trash.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -32,7 +33,8 @@ struct transfer {
     struct vs_buf digests;
     struct target *targets, *anchor; /* The missing names become links to `anchor`. */
     unsigned count;
-    char refused[VS_WHY_BYTES]; /* why the copy lacks an attribute, or "" */
+    bool is_source_read, is_source_damaged; /* the second by the checksum of its mirror */
+    char refused[VS_WHY_BYTES];             /* why the copy lacks an attribute, or "" */
 };
 
 static int fail(struct transfer *t, int error, const char *what)
@@ -50,6 +52,41 @@ static int open_source_directory(const struct transfer *t, const struct copy_ent
 static const char *source_name(const struct copy_entry *e)
 {
     return e->staged != NULL ? e->staged : e->name;
+}
+
+int copy_open_source(const struct copy *c, const struct copy_entry *e, struct stat *ret)
+{
+    const char *path = e->staged != NULL ? MIRROR_STAGED_PATH : e->parent->path;
+    VS_AUTO_FD int dir = copy_open_directory(c->sources[e->source].fd, path, false);
+
+    return dir < 0 ? dir : copy_open(dir, source_name(e), ret);
+}
+
+static void check_against_mirror(struct transfer *t, const struct copy_root *mirror)
+{
+    const int r = mirror_check_checksum(t->source, (uint64_t)t->st.st_size, &t->digests);
+    char origin[MIRRORS_IDENTITY_BYTES];
+
+    if (!mirror_origin(mirror->mark.id, t->source, origin))
+        return;
+    t->c->verified += r == 0;
+    t->is_source_damaged = r == -EILSEQ;
+    if (t->is_source_damaged && strcmp(origin, MIRROR_ORIGIN_DAMAGED) != 0)
+        copy_report(t->c, COPY_DAMAGED, t->file, MIRROR_CHECKSUM_TEXT);
+}
+
+/* Set `digests`, and write the content to `to` unless that is negative. */
+static int read_source(struct transfer *t, int to)
+{
+    const struct copy_root *root = &t->c->sources[t->file->source];
+    int r;
+
+    t->digests.len = 0;
+    r = copy_content(t->source, (uint64_t)t->st.st_size, to, &t->digests, t->meter, t->why);
+    if (r == 0 && root->is_mirror && !t->is_source_read)
+        check_against_mirror(t, root);
+    t->is_source_read = r == 0;
+    return r;
 }
 
 static bool is_source_unchanged(const struct transfer *t)
@@ -121,7 +158,7 @@ static int read_back_plain(struct transfer *t, int fd)
     char why[VS_WHY_BYTES];
     int r = 0;
 
-    if (t->c->deletes_source) /* Only clean pages can be dropped. */
+    if (t->c->deletes_source || t->c->is_restore) /* Only clean pages can be dropped. */
         r = fsync(fd) < 0 ? -errno : -posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
     if (r == 0)
         r = copy_content(fd, (uint64_t)t->st.st_size, -1, &digests, meter, why);
@@ -138,14 +175,45 @@ static int read_back(struct transfer *t, int fd)
 {
     int r = 0;
 
-    if (t->digests.len == 0)
-        r = copy_content(t->source, (uint64_t)t->st.st_size, -1, &t->digests, t->meter, t->why);
+    if (!t->is_source_read)
+        r = read_source(t, -1);
     if (r < 0)
         return r;
     return t->c->is_import && t->c->deletes_source
                ? copy_library_read_back(&t->c->library, fd, &t->digests, t->meter.is_stopped,
                                         t->why)
                : read_back_plain(t, fd);
+}
+
+/* Whether the file has the content that the mirror's copy should have. */
+static bool is_recorded_content(struct transfer *t, int fd)
+{
+    const struct copy_meter meter = { .is_stopped = t->meter.is_stopped };
+    const uint64_t size = (uint64_t)t->st.st_size;
+    struct vs_buf digests = { 0 };
+    const bool matches = copy_content(fd, size, -1, &digests, meter, t->why) == 0 &&
+                         mirror_check_checksum(t->source, size, &digests) == 0;
+
+    vs_buf_close(&digests);
+    return matches;
+}
+
+/* Corruption that no scrub has found yet shows only now. A copy that cannot repair the file is
+ * stored beside it, but a damaged copy is not stored beside its intact original. */
+static int read_back_or_repair(struct transfer *t, const struct target *to, int fd)
+{
+    int r = read_back(t, fd);
+
+    if (r == -EILSEQ && t->is_source_damaged && is_recorded_content(t, fd))
+        return 0;
+    if (r != -EIO || !t->is_source_read)
+        return r;
+    r = restore_repair_file(t->c, fd, t->source);
+    if (r <= 0)
+        return -EILSEQ;
+    t->c->repaired++;
+    copy_report(t->c, COPY_REPAIRED, to->entry, "from the mirror");
+    return 0;
 }
 
 bool copy_is_same_link(int a, int b)
@@ -196,7 +264,7 @@ static int compare(struct transfer *t, struct target *to, int dir, int fd)
     if (r == 0 && t->anchor != NULL && copy_is_unchanged(&t->anchor->st, &to->st))
         return 1;
     if (r == 0 && S_ISREG(t->st.st_mode))
-        r = read_back(t, fd);
+        r = t->c->is_restore ? read_back_or_repair(t, to, fd) : read_back(t, fd);
     if (r < 0)
         return r == -EILSEQ ? 0 : r;
     if (is_unfinished && set_attributes(t, fd) == 0) {
@@ -292,9 +360,10 @@ static int fill_temporary(struct transfer *t, int fd)
     const bool is_regular = S_ISREG(t->st.st_mode);
     int r = check_stays_private(t, fd);
 
-    t->digests.len = 0;
+    if (r == 0 && is_regular && t->c->is_restore)
+        restore_own_settings(t->c, t->file, fd, true);
     if (r == 0 && is_regular)
-        r = copy_content(t->source, (uint64_t)t->st.st_size, fd, &t->digests, t->meter, t->why);
+        r = read_source(t, fd);
     if (r < 0)
         return r;
     t->c->written_bytes += t->file->allocated_bytes;
@@ -304,7 +373,7 @@ static int fill_temporary(struct transfer *t, int fd)
         return vs_explain(r, t->why, "%s", t->refused);
     if (is_regular && fsync(fd) < 0)
         return fail(t, -errno, "cannot write the copy");
-    r = is_regular && t->c->deletes_source ? read_back(t, fd) : 0;
+    r = is_regular && (t->c->deletes_source || t->c->is_restore) ? read_back(t, fd) : 0;
     return r == 0 && !is_source_unchanged(t) ? fail_changed(t) : r;
 }
 

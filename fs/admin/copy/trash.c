@@ -80,3 +80,13 @@ int copy_trash_resume(const struct copy *c)
                         c->sources->path);
     return 0;
 }
+
+struct vs_json *copy_trash_ask(const char *mount, const struct trash_request *q)
+{
+    VS_AUTO_FD int fd = cli_open_control(mount, TRASH_FILE_NAME, O_RDONLY);
+    struct vs_json *response = NULL;
+
+    if (fd >= 0 && ioctl(fd, TRASH_IOCTL, q) == 0)
+        (void)cli_control_read(fd, mount, &response);
+    return response;
+}

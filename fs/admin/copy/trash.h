@@ -6,6 +6,7 @@
 #define VS_FS_ADMIN_COPY_TRASH_H
 
 #include "fs/admin/copy/copy.h"
+#include "fs/mount/trash/request.h"
 
 /* Delete the name `e`, which is in `dir` and leads to `inode`. Returns 0 or a negative errno. */
 int copy_trash_bypass(struct copy *c, int dir, const struct copy_entry *e, uint64_t inode);
@@ -14,5 +15,8 @@ void copy_trash_report(const struct copy *c);
 /* Version 1.0 turned the trash of its source off, and left it so when it was killed. Turn it on
  * again. Returns the exit code. */
 int copy_trash_resume(const struct copy *c);
+
+/* Send any request. Returns the response, for the caller to free, or NULL after a message. */
+struct vs_json *copy_trash_ask(const char *mount, const struct trash_request *q);
 
 #endif

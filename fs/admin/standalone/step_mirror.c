@@ -14,8 +14,10 @@ static void make_files(const struct standalone *s, struct own_file ret[FILE_COUN
 {
     ret[SETTINGS] = own_file_make("mirror-main.conf", "SOURCE=%s\nDEST=%s\nOPTIONS=\n",
                                   s->mountpoint, s->answers.mirror);
-    ret[SERVICE_DROP_IN] = own_file_make(UNIT_DIR "/" MIRROR_SERVICE ".service.d/vstack.conf",
-                                         "[Unit]\nRequiresMountsFor=%s\n", s->answers.mirror);
+    /* A dependency on the mount would prevent the run that tells the library of a missing disk. */
+    ret[SERVICE_DROP_IN] =
+        own_file_make(UNIT_DIR "/" MIRROR_SERVICE ".service.d/vstack.conf",
+                      "[Service]\nExecStartPre=-systemctl start %s\n", s->answers.mirror);
     ret[TIMER_DROP_IN] = own_file_make(UNIT_DIR "/" MIRROR_TIMER ".d/vstack.conf",
                                        "[Timer]\nOnCalendar=\nOnCalendar=*-*-* %02u:00\n"
                                        "RandomizedDelaySec=0\n",

@@ -181,6 +181,8 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
     append(&r, ", to %s", past_text(mirror, "destination"));
     if (number(mirror, "damaged") > 0)
         append(&r, "; damaged");
+    if (has(mirror, "failure"))
+        append(&r, "; last run: %s", past_text(mirror, "failure"));
     if (is_true(mirror, "overdue"))
         append(&r, "; due every %s", time_span_text(number(mirror, "overdue_s"), span));
     if (number(mirror, "verified_s") > 0) {

@@ -10,6 +10,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+uint32_t fingerprint_crc(const struct mf_chunk *chunks, size_t count)
+{
+    uint32_t crc = 0;
+
+    for (size_t n = 0; n < count; n++)
+        if (vs_id_is_zero(&chunks[n].id))
+            crc = vs_crc32c_zeros(crc, chunks[n].bytes);
+        else
+            crc = vs_crc32c_join(crc, chunks[n].crc, chunks[n].bytes);
+    return crc;
+}
+
 static int add_part_of_chunk(struct vsfs *fs, struct content *c, uint64_t offset,
                              struct fingerprint *print)
 {
@@ -34,20 +46,18 @@ static int add_part_of_chunk(struct vsfs *fs, struct content *c, uint64_t offset
 static int add_chunks(struct vsfs *fs, struct content *c, struct fingerprint *print)
 {
     VS_AUTO_FREE struct mf_chunk *chunks = NULL;
-    size_t count = 0;
+    size_t count = 0, whole = 0;
     int r = content_chunks_wait(c, &chunks, &count);
 
-    for (size_t n = 0; r == 0 && n < count && chunks[n].offset < print->size; n++) {
-        const struct mf_chunk *chunk = &chunks[n];
-        const uint64_t left = print->size - chunk->offset;
-
-        if (vs_id_is_zero(&chunk->id))
-            print->crc = vs_crc32c_zeros(print->crc, left < chunk->bytes ? left : chunk->bytes);
-        else if (chunk->bytes <= left)
-            print->crc = vs_crc32c_join(print->crc, chunk->crc, chunk->bytes);
-        else
-            r = add_part_of_chunk(fs, c, chunk->offset, print);
-    }
+    if (r < 0)
+        return r;
+    while (whole < count && chunks[whole].offset + chunks[whole].bytes <= print->size)
+        whole++;
+    print->crc = fingerprint_crc(chunks, whole);
+    if (whole < count && vs_id_is_zero(&chunks[whole].id))
+        print->crc = vs_crc32c_zeros(print->crc, print->size - chunks[whole].offset);
+    else if (whole < count && chunks[whole].offset < print->size)
+        r = add_part_of_chunk(fs, c, chunks[whole].offset, print);
     print->has_sha = c->head.has_sha && c->size == print->size;
     memcpy(print->sha256, c->head.sha256, sizeof(print->sha256));
     return r;

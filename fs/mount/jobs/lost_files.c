@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/os/min_timeout.h"
 #include "fs/mount/jobs/media_worker.h"
+#include "fs/mount/jobs/mirror_records.h"
 #include "fs/mount/read/content.h"
 #include "meta/client/tree_walk.h"
 #include "meta/inventory/census_keeper.h"
@@ -22,7 +23,9 @@ struct walk {
     size_t lost_count;
     struct vs_json *named;
     uint64_t found;
-    bool has_skipped; /* whether a file or directory could not be read */
+    const struct vs_json *mirrors;
+    uint64_t mirrored[MIRRORS_MAX]; /* of the found files, for each of those */
+    bool has_skipped;               /* whether a file or directory could not be read */
     int64_t until_ns;
 };
 
@@ -62,6 +65,36 @@ static bool walk_has_time(const struct walk *w)
     return vs_now_ns(w->fs->clock) < w->until_ns && !w->fs->counts.is_ending;
 }
 
+static void count_mirrored(struct walk *w, const struct tree_walk_entry *entry)
+{
+    const struct vs_json *m = vs_json_first(w->mirrors);
+
+    for (unsigned n = 0; m != NULL && n < MIRRORS_MAX; n++, m = vs_json_next(m))
+        w->mirrored[n] += mirror_record_covers(m, entry->path, &entry->dirent->attr);
+}
+
+static void mirror_members_set(struct vs_json *j, const char *id, uint64_t count)
+{
+    if (id == NULL)
+        return;
+    vs_json_set_text(j, "lost_files_mirror", id);
+    vs_json_set_u64(j, "lost_files_mirrored", count);
+}
+
+static void name_best_mirror(const struct walk *w, struct vs_json *j)
+{
+    const struct vs_json *m = vs_json_first(w->mirrors);
+    const char *id = NULL;
+    uint64_t most = 0;
+
+    for (unsigned n = 0; m != NULL && n < MIRRORS_MAX; n++, m = vs_json_next(m))
+        if (w->mirrored[n] > most) {
+            most = w->mirrored[n];
+            id = vs_json_get_text(m, "id");
+        }
+    mirror_members_set(j, id, most);
+}
+
 static int walk_name(void *arg, struct tree_walk_entry *entry)
 {
     struct walk *w = arg;
@@ -75,6 +108,8 @@ static int walk_name(void *arg, struct tree_walk_entry *entry)
     r = file_needs_lost(w, attr->ino);
     if (r < 0)
         w->has_skipped = true;
+    if (r == 1)
+        count_mirrored(w, entry);
     if (r == 1 && w->found++ < LOST_FILES_NAMED)
         vs_json_add_text(w->named, entry->path);
     return 0;
@@ -116,8 +151,14 @@ static int64_t add_until(struct vsfs *fs, const struct vs_id *lost, size_t count
     struct walk w = {
         .fs = fs, .lost = lost, .lost_count = count, .named = vs_json_array(), .until_ns = until_ns
     };
-    bool is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
+    struct vs_json *records = vs_json_object();
+    bool is_complete;
 
+    (void)mirror_records_add(fs->meta, records);
+    w.mirrors = vs_json_get(records, "mirrors");
+    is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
+    name_best_mirror(&w, j);
+    vs_json_free(records);
     return members_set(j, w.named, w.found, is_complete);
 }
 
@@ -155,7 +196,7 @@ int64_t lost_files_add_described(const char *text, struct vs_json *status)
 {
     struct vs_json *j, *named;
     bool is_complete = false;
-    uint64_t count = 0;
+    uint64_t count = 0, mirrored = 0;
 
     if (vs_json_parse(text, strlen(text), &j) < 0)
         return 0;
@@ -165,6 +206,8 @@ int64_t lost_files_add_described(const char *text, struct vs_json *status)
         vs_json_add_text(named, vs_json_text(n));
     (void)vs_json_get_u64(j, "lost_files_count", &count);
     (void)vs_json_get_bool(j, "lost_files_complete", &is_complete);
+    (void)vs_json_get_u64(j, "lost_files_mirrored", &mirrored);
+    mirror_members_set(status, vs_json_get_text(j, "lost_files_mirror"), mirrored);
     vs_json_free(j);
     return members_set(status, named, count, is_complete);
 }

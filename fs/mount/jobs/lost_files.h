@@ -18,6 +18,8 @@
  *   lost_files           up to LOST_FILES_NAMED paths, from the mount point on
  *   lost_files_count     their number (a file with two names counts twice)
  *   lost_files_complete  false: there may be more than were counted
+ *   lost_files_mirror    the id of the mirror that has most of them, if any has one
+ *   lost_files_mirrored  how many that has
  * Returns the number of files. */
 int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                        struct vs_json *status);

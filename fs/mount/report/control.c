@@ -48,6 +48,7 @@
 #include "fs/mount/report/verify.h"
 #include "fs/mount/start/members.h"
 #include "fs/mount/start/store.h"
+#include "fs/mount/write/file_repair.h"
 #include "meta/client/root_attr.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
@@ -450,6 +451,14 @@ static int control_keys(struct vsfs *fs, const struct vs_json *cmd, struct vs_js
     return r;
 }
 
+static int control_repair(struct vsfs *fs, const struct control_command *c, struct vs_json *answer)
+{
+    const int r = file_repair(fs, c->inode, c->path);
+
+    vs_json_set_bool(answer, "repaired", r == 0);
+    return r == -EILSEQ ? 0 : r;
+}
+
 static int control_do(struct vsfs *fs, struct control_file *f, const struct control_command *c,
                       const struct vs_json *cmd, struct vs_json *answer, char why[VS_WHY_BYTES])
 {
@@ -471,6 +480,8 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return control_drill(fs, f, c->verb == CONTROL_DRILL_END, cmd, answer, why);
     case CONTROL_VERIFY:
         return control_verify(fs, c, answer);
+    case CONTROL_REPAIR:
+        return control_repair(fs, c, answer);
     case CONTROL_SCRUB:
         return verify_start_scrub(fs, c->id, answer, why);
     case CONTROL_NODE_ACKNOWLEDGE:

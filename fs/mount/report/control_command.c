@@ -29,6 +29,7 @@ static const struct {
     [CONTROL_WAIT_MEDIA] = { "wait-media", 0 },
     [CONTROL_ALERT_TEST] = { "alert-test", 0 },
     [CONTROL_ALERT_RESULT] = { "alert-result", 0 },
+    [CONTROL_REPAIR] = { "repair", INODE | PATH },
 };
 
 /* The names of docs/API.md. */

@@ -28,6 +28,7 @@ enum control_verb {
     CONTROL_WAIT_MEDIA,
     CONTROL_ALERT_TEST,
     CONTROL_ALERT_RESULT,
+    CONTROL_REPAIR,
 };
 
 struct control_command {
@@ -36,7 +37,7 @@ struct control_command {
     /* NULL unless the command has them; `path` is absolute. The texts belong to the JSON. */
     const char *name, *id, *path;
     enum ns_node_state state; /* NODE_STATE */
-    uint64_t inode, from;     /* VERIFY */
+    uint64_t inode, from;     /* VERIFY, REPAIR */
     bool yes;                 /* GC */
 };
 

@@ -255,6 +255,8 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     f->chunks_lost = c->lost;
     f->chunks_gone = c->gone;
     f->lost_files = t->lost_files;
+    f->lost_files_mirror = vs_json_get_text(e->report, "lost_files_mirror");
+    (void)vs_json_get_u64(e->report, "lost_files_mirrored", &f->lost_files_mirrored);
     f->tolerates = c->tolerates;
     vs_json_set_u64(e->report, "chunks", c->chunks);
     vs_json_set_u64(e->report, "chunks_degraded", c->degraded);

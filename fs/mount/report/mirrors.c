@@ -2,7 +2,6 @@
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/tree/file_info.h"
-#include "meta/client/root_attr.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -72,49 +71,15 @@ static bool is_overdue(struct vsfs *fs, const struct vs_json *record)
     return !was_switched_off(fs, record, since_s + overdue_s);
 }
 
-/* `rsync -X` carries records into other libraries, where they must not count. */
-static int add_record(struct vsfs *fs, const char *name, struct vs_json *list)
-{
-    char root[MIRRORS_IDENTITY_BYTES];
-    struct vs_json *record = NULL;
-    struct vs_buf text = { 0 };
-    int r = root_attr_read(fs->meta, name, &text);
-
-    if (r == 0)
-        r = mirrors_identity(fs, NS_INO_ROOT, root);
-    if (r == 0 && text.len > 0 && vs_json_parse((const char *)text.data, text.len, &record) == 0) {
-        const char *source = vs_json_get_text(record, "source_identity");
-
-        vs_json_set_text(record, "id", name + strlen(MIRRORS_XATTR_PREFIX));
-        vs_json_set_bool(record, "overdue", is_overdue(fs, record));
-        if (source != NULL && strncmp(source, root, strcspn(root, "-") + 1) == 0)
-            vs_json_add(list, record);
-        else
-            vs_json_free(record);
-    }
-    vs_buf_close(&text);
-    return r;
-}
-
 int mirrors_add(struct vsfs *fs, struct vs_json *report)
 {
-    struct meta_req q = { .op = META_LISTXATTR, .ino = NS_INO_ROOT };
-    struct vs_json *list = vs_json_array();
-    int r = list != NULL ? meta_call(fs->meta, &q) : -ENOMEM;
+    const int r = mirror_records_add(fs->meta, report);
+    const size_t count = vs_json_count(vs_json_get(report, "mirrors"));
 
-    if (r == 0)
-        r = vs_buf_append(&q.bytes, "", 1, SIZE_MAX);
-    for (size_t at = 0; r == 0 && at < q.bytes.len && vs_json_count(list) < MIRRORS_MAX;) {
-        const char *name = (const char *)q.bytes.data + at;
+    for (size_t n = 0; n < count; n++) {
+        struct vs_json *record = vs_json_edit(report, "mirrors", n);
 
-        at += strlen(name) + 1;
-        if (strncmp(name, MIRRORS_XATTR_PREFIX, strlen(MIRRORS_XATTR_PREFIX)) == 0)
-            r = add_record(fs, name, list);
+        vs_json_set_bool(record, "overdue", is_overdue(fs, record));
     }
-    vs_buf_close(&q.bytes);
-    if (r == 0 && vs_json_count(list) > 0)
-        vs_json_set(report, "mirrors", list);
-    else
-        vs_json_free(list);
     return r;
 }

@@ -7,10 +7,8 @@
 #define VS_FS_MOUNT_REPORT_MIRRORS_H
 
 #include "common/base/json.h"
+#include "fs/mount/jobs/mirror_records.h"
 
-/* Followed by a mirror's id: the attribute of the root in which the command saves its record. */
-#define MIRRORS_XATTR_PREFIX   "user.vstackfs.mirror:"
-#define MIRRORS_MAX            32
 #define MIRRORS_IDENTITY_BYTES 72
 
 struct vsfs;

@@ -8,6 +8,7 @@
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/safe.h"
+#include "fs/mount/report/settings.h"
 #include "fs/mount/tree/file_info.h"
 #include "fs/mount/tree/file_xattrs.h"
 #include "meta/inventory/store_domains.h"
@@ -199,6 +200,20 @@ static int xattr_mirrors(struct vsfs *fs, struct vs_buf *ret)
     return r < 0 ? r : text == NULL ? -ENOMEM : xattr_text(ret, text);
 }
 
+static int xattr_settings(struct vsfs *fs, uint64_t ino,
+                          int (*describe)(struct vsfs *fs, uint64_t ino, struct vs_json *ret),
+                          struct vs_buf *ret)
+{
+    struct vs_json *j = vs_json_object();
+    const int r = describe(fs, ino, j);
+    VS_AUTO_FREE char *text = vs_json_print(j, false);
+
+    vs_json_free(j);
+    if (r < 0)
+        return r;
+    return text != NULL ? xattr_text(ret, text) : -ENOMEM;
+}
+
 static const struct {
     const char *name; /* without XATTRS_PREFIX */
     unsigned want;
@@ -231,6 +246,10 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
         return xattr_open_elsewhere(fs, ino, ret);
     if (strcmp(rest, "identity") == 0)
         return xattr_identity(fs, ino, ret);
+    if (strcmp(rest, "settings") == 0)
+        return xattr_settings(fs, ino, settings_of_inode, ret);
+    if (strcmp(rest, "library_settings") == 0)
+        return xattr_settings(fs, ino, settings_of_library, ret);
     if (strcmp(rest, "mirrors") == 0)
         return xattr_mirrors(fs, ret);
     if (strncmp(rest, DIGEST_PREFIX, strlen(DIGEST_PREFIX)) == 0)

@@ -2,6 +2,7 @@
 #include "fs/mount/write/repack.h"
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "fs/mount/jobs/fingerprint.h"
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/open_writers.h"
 #include "fs/mount/read/held.h"
@@ -29,15 +30,31 @@ static unsigned least_parity(const struct mf_chunk *chunks, size_t count)
     return least;
 }
 
-/* The old chunks are deleted, so the new ones must be at least as safe. */
+static bool has_same_bytes(const struct commit *c)
+{
+    const struct wfile *w = c->w;
+    const struct mf_head *old = &w->base->head;
+
+    if (old->has_sha && c->sha != NULL)
+        return memcmp(old->sha256, c->sha, VS_SHA256_BYTES) == 0;
+    return fingerprint_crc(c->chunks, c->chunk_count) ==
+           fingerprint_crc(w->base_chunks, w->base_chunk_count);
+}
+
+/* The old chunks are deleted, so the new ones must be at least as safe, unless the old ones cannot
+ * be read. */
 static int repack_check(const struct commit *c)
 {
+    const bool is_repair = c->repack->read != NULL;
     const struct wfile *w = c->w;
     int r;
 
-    VS_ASSERT(c->content.size == w->base->size && c->content.data_bytes == w->base->size);
-    if (c->sha == NULL ||
-        least_parity(c->chunks, c->chunk_count) < least_parity(w->base_chunks, w->base_chunk_count))
+    VS_ASSERT(c->content.size == w->base->size);
+    VS_ASSERT(is_repair || c->content.data_bytes == w->base->size);
+    if (is_repair && !has_same_bytes(c))
+        return -EILSEQ;
+    if (!is_repair && (c->sha == NULL || least_parity(c->chunks, c->chunk_count) <
+                                             least_parity(w->base_chunks, w->base_chunk_count)))
         return -EAGAIN;
     r = open_writers_elsewhere(c->fs, c->inode->ino);
     return r > 0 ? -EBUSY : r;
@@ -94,6 +111,14 @@ static int repack_commit(struct vsfs *fs, struct inode *i, struct wfile *w, stru
     return r < 0 ? r : 1;
 }
 
+static bool is_due(struct vsfs *fs, struct inode *i, const struct content *c,
+                   const struct repack *p)
+{
+    if (p->read != NULL)
+        return c->kind == NS_CONTENT_CHUNKS;
+    return repack_pays(i, c) && partial_is_marked(fs, i->ino) == 0;
+}
+
 int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack *p)
 {
     const struct inode_state at = inode_state(i);
@@ -107,7 +132,7 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
     memcpy(w->name, at.name, at.len);
     if (attr.version != version)
         r = -ESTALE;
-    else if (attr.nlink > 0 && repack_pays(i, w->base) && partial_is_marked(fs, i->ino) == 0)
+    else if (attr.nlink > 0 && is_due(fs, i, w->base, p))
         r = repack_commit(fs, i, w, p);
     wfile_put(w);
     if (r == 1 && fs->collect != NULL)

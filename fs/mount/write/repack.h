@@ -18,6 +18,9 @@
 struct repack {
     /* Called after every few bytes that were read; it may pause. An error ends the repack. */
     int (*progress)(struct repack *p, uint64_t bytes);
+    /* For a repair: read the bytes from a copy, in place of the file's own chunks. Otherwise NULL.
+     */
+    int64_t (*read)(struct repack *p, uint64_t offset, void *bytes, size_t len);
 };
 
 /* Say whether this content of `i` is complete and has no SHA-256, and was mostly written out of
@@ -25,7 +28,8 @@ struct repack {
 bool repack_pays(const struct inode *i, const struct content *c);
 
 /* Repack this version of the file. 1: done; 0: it does not pay, or the file is incomplete. -EBUSY:
- * it is being written; -ESTALE: it has another version. */
+ * it is being written; -ESTALE: it has another version. A repair always pays; -EILSEQ: the copy has
+ * other bytes. */
 int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack *p);
 
 /* After a commit has failed with -ESTALE: if only a repack has replaced the base of the write

@@ -211,7 +211,10 @@ static int commit_run_write(struct commit *c, struct upload *u, uint64_t at, uin
         } else {
             to = to < end ? to : end;
             to = to - at < WFILE_COPY_BYTES ? to : at + WFILE_COPY_BYTES;
-            n = wfile_view_read(c->fs, c->inode, c->w, at, buf, (size_t)(to - at), true);
+            if (c->repack != NULL && c->repack->read != NULL)
+                n = c->repack->read(c->repack, at, buf, (size_t)(to - at));
+            else
+                n = wfile_view_read(c->fs, c->inode, c->w, at, buf, (size_t)(to - at), true);
             if (n >= 0 && (uint64_t)n != to - at)
                 n = -EIO;
             r = n < 0 ? (int)n : wfile_upload_append(c->w, u, buf, (size_t)n);

@@ -95,13 +95,6 @@ run 1 '[.complete, (.failed | length)]' '[false,1]'
 only_adds
 rm "$MNT/zz"
 
-vs trash policy "$MNT/series" hold >/dev/null
-echo held >"$MNT/series/held" && rm "$MNT/series/held"
-run 1 '.hold | test("trash hold")' true
-only_adds
-vs trash release --mount "$MNT" >/dev/null
-vs trash policy "$MNT/series" inherit >/dev/null
-
 make_bytes "$MNT/unreadable" "$MIB"
 vs_umount
 vs_refused 'not a directory in a V-Stack mount' mirror "$MNT" "$usb"

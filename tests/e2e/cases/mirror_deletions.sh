@@ -14,7 +14,8 @@ kept_runs() {
     find "$usb/.vstackfs-mirror/kept" -mindepth 1 -maxdepth 1 | wc -l
 }
 
-vs_mount
+set_clock 0
+mount_with_clock
 mkdir "$usb" "$MNT/2019" "$MNT/dir"
 for name in a b c d e 2019/wedding dir/f; do echo "$name" >"$MNT/$name"; done
 mirror 0 "$COUNTS" '[7,0,0,0]' --dry-run "$MNT" "$usb"
@@ -76,7 +77,11 @@ equal "the exported file" "$(cat "$usb/exported/wedding")" 2019/wedding
 
 runs=$(kept_runs)
 rm "$MNT/d"
-for days in 365 366; do mirror_after $days 0 .expired_runs 0 "$MNT" "$usb"; done
+for days in 365 366; do
+    set_clock $((24 * days))
+    with_clock mirror 0 .expired_runs 0 "$MNT" "$usb"
+done
+set_clock 0
 mirror 0 .expired_runs 0 "$MNT" "$usb"
 equal "kept runs" "$(kept_runs)" $((runs + 1))
 equal "runs with a wrong date" "$(find "$usb/.vstackfs-mirror/kept" -maxdepth 1 -name "$(date -d '+365 days' +%Y-%m)*")" ''

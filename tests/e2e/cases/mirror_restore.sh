@@ -14,7 +14,7 @@ top_of() {
     getfacl -cnp "$1"
 }
 
-# ---- a private library, whose last run was during a hold ----
+# ---- a private library, whose last runs have failed ----
 
 fill_library "$home"
 mkdir "$home/DCIM" "$home/archive"
@@ -24,18 +24,16 @@ echo held >"$home/archive/note"
 chown 1234:1234 "$home" && chmod 2770 "$home" && setfacl -m u:4321:rx "$home"
 top_of "$home" >"$WORK/top"
 tree_of "$home/show" >"$WORK/tree"
-vs trash policy "$home/archive" hold >/dev/null
 for dest in "$usb" "$offsite"; do mirror 0 .complete true --keep 365d "$home" "$dest"; done
 
 rm "$home/archive/note"
+echo theirs | tee "$usb/taxes" >"$offsite/taxes"
+echo ours >"$home/taxes"
 mv "$home/DCIM" "$home/Rome" && mkdir "$home/DCIM" && echo second >"$home/DCIM/clip"
 for dest in "$usb" "$offsite"; do mirror 1 .copied 1 "$home" "$dest"; done
 rm "$home/DCIM/clip" && echo third >"$home/DCIM/clip"
 echo new >"$home/edited"
-for dest in "$usb" "$offsite"; do
-    mirror 1 .copied 2 "$home" "$dest"
-    echo theirs >"$dest/taxes"
-done
+for dest in "$usb" "$offsite"; do mirror 1 .copied 2 "$home" "$dest"; done
 everything='DCIM/clip (2)=first DCIM/clip (3)=second DCIM/clip=third Rome/clip=first archive/note=held edited (2).link=old'
 everything+=' edited (2)=old edited.link=new edited=new'
 is_restored() {
@@ -77,10 +75,12 @@ time.sleep(3600)' "$dest/show/season 1/two" >"$WORK/leased" &
     state_of "$dest" | diff "$WORK/before" -
 
     mirror 0 '[.complete, .copied, .removed, [.restore.skipped[].path, .foreign[].path | sub(".*/"; "")]]' \
-        '[true,0,0,["taxes","taxes"]]' --restore "$dest" "$home"
+        '[true,0,0,["taxes"]]' --restore "$dest" "$home"
     is_restored "$dest"
     mirror 0 '[.complete, .restore.copied, .copied]' '[true,0,0]' --restore "$dest" "$home"
     is_restored "$dest"
+    state_of "$dest" | diff "$WORK/before" -
+    mirror 0 '[.copied, .removed, (.foreign | length)]' '[0,0,1]' "$home" "$dest"
     rm "$home/Rome/clip"
     mirror 0 '[.copied, .removed]' '[0,1]' "$home" "$dest"
     equal "the remembered --keep" "$(MNT=$home vs_status '.mirrors[0].keep_s')" $((365 * 86400))
@@ -122,11 +122,11 @@ for path in sys.argv[2:]:
 assert hits
 END
 MNT=$offsite DATA=$offsite.data vs_mount
-vs trash policy "$home/DCIM" hold >/dev/null && rm "$home/DCIM/clip"
+echo ours >"$home/taxes" && echo theirs >"$offsite/taxes"
 mirror 1 '[.copied, (.damaged | length)]' '[1,1]' --verify "$home" "$offsite"
 reported vs status "$home" | finds -F "ago, to $offsite; damaged"
 equal "safe" "$(vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
-vs trash release --mount "$home" >/dev/null
+rm "$home/taxes"
 MNT=$home cured_at_once mirror_damaged mirror
 cmp "$home/video" "$offsite/video"
 MNT=$home await "$PATIENCE_S" status_is .state ok

@@ -36,9 +36,45 @@ static void without_a_list_the_source_must_explain_a_copy(void **state)
     assert_int_equal(mirror_claim_decide(&e), MIRROR_CLAIM_FOREIGN);
 }
 
+static void each_copy_has_one_turn_however_often_the_mirror_runs(void **state)
+{
+    const uint64_t first_day = 20000, steps[] = { 1, 3, 30, MIRROR_SCRUB_DAYS };
+
+    (void)state;
+    for (uint64_t inode = 0; inode < 400; inode++) {
+        const uint64_t step = steps[inode / 100];
+        unsigned turns = 0;
+
+        for (uint64_t day = first_day; day < first_day + MIRROR_SCRUB_DAYS; day += step) {
+            turns += mirror_share_has(mirror_share_after(day, day), inode);
+            turns += mirror_share_has(mirror_share_after(day, day + step), inode);
+        }
+        assert_int_equal(turns, 1);
+    }
+}
+
+static void a_restore_only_takes_access_away(void **state)
+{
+    const struct stat mirrored = { .st_mode = 0770, .st_gid = 1 };
+
+    (void)state;
+    assert_int_equal(
+        mirror_narrowed_mode(&mirrored, &(struct stat){ .st_mode = 0755, .st_gid = 1 }, true),
+        0750);
+    assert_int_equal(
+        mirror_narrowed_mode(&mirrored, &(struct stat){ .st_mode = 0755, .st_gid = 1 }, false),
+        0700);
+    assert_int_equal(mirror_narrowed_mode(&mirrored, &(struct stat){ .st_mode = 0755 }, true),
+                     0700);
+    assert_int_equal(mirror_narrowed_mode(&mirrored, &(struct stat){ .st_mode = 0500 }, true),
+                     0500);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_copy_has_one_turn_however_often_the_mirror_runs),
+        cmocka_unit_test(a_restore_only_takes_access_away),
         cmocka_unit_test(only_a_listed_copy_is_the_mirrors_own),
         cmocka_unit_test(without_a_list_the_source_must_explain_a_copy),
     };

@@ -1,0 +1,78 @@
+/* mirror_records: see the header. */
+#include "fs/mount/jobs/mirror_records.h"
+#include "common/base/err.h"
+#include "meta/client/root_attr.h"
+#include <stdlib.h>
+#include <string.h>
+
+static uint64_t nanoseconds_of(struct ns_time time)
+{
+    return (uint64_t)time.s * VS_NS_PER_S + time.ns;
+}
+
+/* `rsync -X` carries records into other libraries, where they must not count. */
+static int add_record(struct meta_client *meta, const char *name, struct vs_json *list)
+{
+    struct meta_req root = { .op = META_GETATTR, .ino = NS_INO_ROOT };
+    struct vs_json *record = NULL;
+    struct vs_buf text = { 0 };
+    int r = root_attr_read(meta, name, &text);
+
+    if (r == 0)
+        r = meta_call(meta, &root);
+    if (r == 0 && text.len > 0 && vs_json_parse((const char *)text.data, text.len, &record) == 0) {
+        const char *source = vs_json_get_text(record, "source_identity");
+
+        vs_json_set_text(record, "id", name + strlen(MIRRORS_XATTR_PREFIX));
+        if (source != NULL && strtoull(source, NULL, 16) == nanoseconds_of(root.attr.btime))
+            vs_json_add(list, record);
+        else
+            vs_json_free(record);
+    }
+    vs_buf_close(&text);
+    return r;
+}
+
+int mirror_records_add(struct meta_client *meta, struct vs_json *report)
+{
+    struct meta_req q = { .op = META_LISTXATTR, .ino = NS_INO_ROOT };
+    struct vs_json *list = vs_json_array();
+    int r = list != NULL ? meta_call(meta, &q) : -ENOMEM;
+
+    if (r == 0)
+        r = vs_buf_append(&q.bytes, "", 1, SIZE_MAX);
+    for (size_t at = 0; r == 0 && at < q.bytes.len && vs_json_count(list) < MIRRORS_MAX;) {
+        const char *name = (const char *)q.bytes.data + at;
+
+        at += strlen(name) + 1;
+        if (strncmp(name, MIRRORS_XATTR_PREFIX, strlen(MIRRORS_XATTR_PREFIX)) == 0)
+            r = add_record(meta, name, list);
+    }
+    vs_buf_close(&q.bytes);
+    if (r == 0 && vs_json_count(list) > 0)
+        vs_json_set(report, "mirrors", list);
+    else
+        vs_json_free(list);
+    return r;
+}
+
+static bool is_below(const char *path, const char *folder)
+{
+    const size_t len = strlen(folder);
+
+    return len == 0 || (strncmp(path, folder, len) == 0 && path[len] == '/');
+}
+
+bool mirror_record_covers(const struct vs_json *record, const char *path,
+                          const struct ns_attr *file)
+{
+    const char *folder = vs_json_get_text(record, "source");
+    uint64_t began_ms, completed_s = 0;
+
+    if (folder == NULL || !is_below(path, folder) || is_below(path, "inbox"))
+        return false;
+    (void)vs_json_get_u64(record, "completed_s", &completed_s);
+    if (vs_json_get_u64(record, "state_of_ms", &began_ms) < 0) /* before version 1.2 */
+        began_ms = completed_s * 1000;
+    return nanoseconds_of(file->ctime) / VS_NS_PER_MS < began_ms;
+}
