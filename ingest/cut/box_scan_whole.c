@@ -18,6 +18,7 @@ struct scan {
     box_scan_read_fn *read;
     void *arg;
     unsigned reads;
+    bool has_length; /* The container has stated where it ends. */
     uint8_t b[BOX_SCAN_READ_BYTES];
 };
 
@@ -99,11 +100,12 @@ static bool mov_ends_with_its_index(struct scan *s)
 
 static uint64_t mov_whole_bytes(struct scan *s)
 {
-    bool has_media = false, has_index = false;
+    bool has_media = false, has_index = false, is_open_ended = false;
     struct mov_box box;
     uint64_t at = 0;
 
-    if (mov_ends_with_its_index(s))
+    s->has_length = mov_ends_with_its_index(s);
+    if (s->has_length)
         return 0;
     while (mov_box_at(s, at, &box) == 1) {
         const uint8_t *type = (const uint8_t *)box.type;
@@ -112,6 +114,7 @@ static uint64_t mov_whole_bytes(struct scan *s)
         has_media = has_media || is_one_of(type, "mdat");
         /* Images of type HEIF have `meta` instead of `moov`. */
         has_index = has_index || is_one_of(type, "moovmoofmeta");
+        is_open_ended = is_open_ended || is_one_of(type, "moof") || (is_known && box.bytes == 0);
         if (box.bytes > BYTES_MAX - at || (box.bytes > s->size - at && !is_known))
             /* These trailing bytes are no box. A missing part of such padding is harmless. */
             break;
@@ -123,6 +126,7 @@ static uint64_t mov_whole_bytes(struct scan *s)
     }
     if (s->reads == BOX_SCAN_READS_MAX)
         return 0;
+    s->has_length = has_media && !is_open_ended;
     /* Media without an index cannot be played, nor an index without media, so more bytes must
      * follow. Some muxers write the index last, recorders write it first. */
     return has_media != has_index ? s->size + 8 : 0;
@@ -173,6 +177,7 @@ static uint64_t ebml_whole_bytes(struct scan *s)
         bytes = box_scan_be(s->b + id, n) & unknown;
         if (bytes == unknown || bytes > BYTES_MAX - at - id - n)
             return 0;
+        s->has_length = s->has_length || box_scan_be(s->b, id) == 0x18538067;
         at += id + n + bytes;
         if (at > s->size)
             return at;
@@ -190,7 +195,8 @@ static uint64_t riff_whole_bytes(struct scan *s)
            memcmp(s->b + 8, "AVI", 3) == 0) {
         uint64_t bytes = get_le(s->b + 4, 4);
 
-        if (bytes == 0 || bytes == UINT32_MAX)
+        s->has_length = bytes != 0 && bytes != UINT32_MAX;
+        if (!s->has_length)
             /* The size was not filled in, so the file was never finished, or it is a stream. */
             return 0;
         at += 8 + bytes + (bytes & 1);
@@ -213,6 +219,7 @@ static uint64_t asf_whole_bytes(struct scan *s)
             if (!scan_load(s, at + 88, 4) || (s->b[0] & 1) != 0 || !scan_load(s, at + 40, 8))
                 return 0; /* A broadcast has no size. */
             bytes = get_le(s->b, 8);
+            s->has_length = bytes > 0 && bytes <= BYTES_MAX;
             return bytes > s->size && bytes <= BYTES_MAX ? bytes : 0;
         }
         bytes = get_le(s->b + 16, 8);
@@ -223,17 +230,122 @@ static uint64_t asf_whole_bytes(struct scan *s)
     return 0;
 }
 
+/* ---- MXF ---- */
+
+#define MXF_KEY_BYTES     16
+#define MXF_KEY_PREFIX    "\x06\x0e\x2b\x34"
+#define MXF_PARTITION_KEY MXF_KEY_PREFIX "\x02\x05\x01\x01\x0d\x01\x02\x01\x01"
+#define MXF_HEADER_KEY    MXF_PARTITION_KEY "\x02"
+#define MXF_FOOTER_KEY    MXF_PARTITION_KEY "\x04"
+/* Offsets in the value of a partition pack: FooterPartition; HeaderByteCount and IndexByteCount. */
+#define MXF_FOOTER_AT     24
+#define MXF_COUNTS_AT     32
+
+/* A key, a length in BER, and a value. */
+struct mxf_packet {
+    uint64_t value_at, end;
+};
+
+/* Read the header of a packet whose key begins with `key`. If the file ends inside that header,
+ * ret->end is beyond the file, too. False: there is no such packet. */
+static bool mxf_packet_at(struct scan *s, uint64_t at, const char *key, struct mxf_packet *ret)
+{
+    unsigned length_bytes;
+    uint64_t bytes;
+
+    if (!scan_load(s, at, strlen(key)) || memcmp(s->b, key, strlen(key)) != 0)
+        return false;
+    ret->value_at = ret->end = at + MXF_KEY_BYTES + 1;
+    if (!scan_load(s, at + MXF_KEY_BYTES, 1))
+        return ret->end > s->size;
+    bytes = s->b[0];
+    if (bytes >= 0x80) {
+        length_bytes = s->b[0] & 0x7fu;
+        if (length_bytes == 0 || length_bytes > 8)
+            return false;
+        ret->value_at = ret->end = ret->end + length_bytes;
+        if (!scan_load(s, ret->value_at - length_bytes, length_bytes))
+            return ret->end > s->size;
+        bytes = box_scan_be(s->b, length_bytes);
+    }
+    if (bytes > BYTES_MAX - ret->end)
+        return false;
+    ret->end += bytes;
+    return true;
+}
+
+/* Return the least end of the footer partition at `at`; 0 if there is none. */
+static uint64_t mxf_footer_end(struct scan *s, uint64_t at)
+{
+    uint64_t metadata_bytes, index_bytes, end;
+    struct mxf_packet packet;
+
+    if (at + MXF_KEY_BYTES > s->size)
+        return at + MXF_KEY_BYTES;
+    if (!mxf_packet_at(s, at, MXF_FOOTER_KEY, &packet))
+        return 0;
+    if (packet.end > s->size)
+        return packet.end;
+    if (!scan_load(s, packet.value_at + MXF_COUNTS_AT, 16))
+        return 0;
+    metadata_bytes = box_scan_be(s->b, 8);
+    index_bytes = box_scan_be(s->b + 8, 8);
+    if (metadata_bytes > UINT32_MAX || index_bytes > UINT32_MAX)
+        return 0;
+    end = packet.end + metadata_bytes + index_bytes;
+    /* The counts include neither the first filler nor the random index pack. */
+    at = packet.end;
+    while (mxf_packet_at(s, at, MXF_KEY_PREFIX, &packet))
+        at = packet.end;
+    return at > end ? at : end;
+}
+
+static uint64_t mxf_whole_bytes(struct scan *s)
+{
+    struct mxf_packet header;
+    uint64_t footer_at, end;
+
+    if (!mxf_packet_at(s, 0, MXF_HEADER_KEY, &header))
+        return 0;
+    if (header.end > s->size)
+        return header.end;
+    if (!scan_load(s, header.value_at + MXF_FOOTER_AT, 8))
+        return 0;
+    footer_at = box_scan_be(s->b, 8);
+    if (footer_at == 0 || footer_at > BYTES_MAX)
+        return 0; /* A writer that cannot seek leaves the position open. */
+    end = mxf_footer_end(s, footer_at);
+    s->has_length = end > 0 && end <= BYTES_MAX;
+    return s->has_length && end > s->size ? end : 0;
+}
+
+/* ---- any container ---- */
+
+static uint64_t scan_whole_bytes(struct scan *s)
+{
+    if (s->size > BYTES_MAX || !scan_load(s, 0, 12))
+        return 0;
+    if (memcmp(s->b, "\x1a\x45\xdf\xa3", 4) == 0)
+        return ebml_whole_bytes(s);
+    if (memcmp(s->b, "RIFF", 4) == 0)
+        return riff_whole_bytes(s);
+    if (memcmp(s->b, "\x30\x26\xb2\x75\x8e\x66\xcf\x11", 8) == 0)
+        return asf_whole_bytes(s);
+    if (memcmp(s->b, MXF_KEY_PREFIX, 4) == 0)
+        return mxf_whole_bytes(s);
+    return mov_begins(s) ? mov_whole_bytes(s) : 0;
+}
+
 uint64_t box_scan_whole_bytes(uint64_t size, box_scan_read_fn *read, void *arg)
 {
     struct scan s = { .size = size, .read = read, .arg = arg };
 
-    if (size > BYTES_MAX || !scan_load(&s, 0, 12))
-        return 0;
-    if (memcmp(s.b, "\x1a\x45\xdf\xa3", 4) == 0)
-        return ebml_whole_bytes(&s);
-    if (memcmp(s.b, "RIFF", 4) == 0)
-        return riff_whole_bytes(&s);
-    if (memcmp(s.b, "\x30\x26\xb2\x75\x8e\x66\xcf\x11", 8) == 0)
-        return asf_whole_bytes(&s);
-    return mov_begins(&s) ? mov_whole_bytes(&s) : 0;
+    return scan_whole_bytes(&s);
+}
+
+bool box_scan_has_length(uint64_t size, box_scan_read_fn *read, void *arg)
+{
+    struct scan s = { .size = size, .read = read, .arg = arg };
+
+    return scan_whole_bytes(&s) > 0 || s.has_length;
 }

@@ -234,6 +234,30 @@ static void an_init_segment_ends_with_a_moov_that_announces_fragments(void **sta
         assert_int_equal(box_scan_is_init_segment(f.size, sparse_read, &f), f.size == 104);
 }
 
+#define MXF_PARTITION "\x06\x0e\x2b\x34\x02\x05\x01\x01\x0d\x01\x02\x01\x01"
+
+static void mxf_ends_with_the_footer_that_its_header_names(void **state)
+{
+    struct piece pieces[] = { TEXT(0, MXF_PARTITION "\x02\x04\0\x83\0\0\x68"),
+                              TEXT(44, "\0\0\0\0\0\0\x10\0"),
+                              TEXT(4096, MXF_PARTITION "\x04\x04\0\x68"),
+                              TEXT(4096 + 17 + 32, "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\0") };
+    const uint64_t end = 4096 + 17 + 0x68 + 256;
+    struct sparse f = { .pieces = pieces, .count = 4, .size = end };
+
+    (void)state;
+    for (uint64_t size = 16; size < end; size++)
+        assert_in_range(WHOLE(pieces, size), size + 1, end);
+    assert_int_equal(WHOLE(pieces, end), 0);
+    assert_int_equal(WHOLE(pieces, end + 100), 0);
+    assert_true(box_scan_has_length(end, sparse_read, &f));
+    pieces[1].bytes = "\0\0\0\0\0\0\0\0"; /* a stream */
+    assert_int_equal(WHOLE(pieces, 2000), 0);
+    assert_false(box_scan_has_length(end, sparse_read, &f));
+    pieces[1].bytes = "\x7f\xff\xff\xff\xff\xff\xff\xff";
+    assert_int_equal(WHOLE(pieces, 2000), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -245,6 +269,7 @@ int main(void)
         cmocka_unit_test(matroska_is_as_long_as_its_segment),
         cmocka_unit_test(a_long_avi_has_several_chunks),
         cmocka_unit_test(asf_says_how_long_it_is_unless_it_is_a_broadcast),
+        cmocka_unit_test(mxf_ends_with_the_footer_that_its_header_names),
         cmocka_unit_test(sizes_beyond_all_files_say_nothing),
         cmocka_unit_test(what_cannot_be_read_says_nothing),
     };
