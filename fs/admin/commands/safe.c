@@ -23,6 +23,7 @@
 struct walk {
     const struct cli_args *args;
     unsigned long long files, unsafe;
+    unsigned long long unchecked; /* safe files whose format does not show that they are complete */
     struct mirror_check mirrors;
     struct vs_json *listed; /* with --json: the entries that are not safe */
     char own[TEXT_BYTES];   /* the verdict on the operand itself; "" for a readable directory */
@@ -53,6 +54,16 @@ static bool read_verdict(const char *path, const char *attribute, char text[TEXT
         return no(text, "it cannot be checked", r);
     snprintf(text, TEXT_BYTES, "%s", value);
     return is_yes(text);
+}
+
+/* A mount of an earlier version lacks the attribute, and its files are not counted. */
+static void count_unchecked(struct walk *w, const char *path, const char *verdict)
+{
+    VS_AUTO_FREE char *value = NULL;
+
+    if (w->args->original == NULL && is_yes(verdict) &&
+        cli_get_attr(path, "completeness", &value) == 0)
+        w->unchecked += strcmp(value, "unchecked") == 0;
 }
 
 /* ---- comparing one entry with its original ---- */
@@ -182,6 +193,10 @@ static int conclude(struct walk *w, const char *text)
     }
     if (!w->args->json)
         print_verdict(w->args->rest[0], text);
+    vs_json_set_u64(j, "completeness_unchecked", w->unchecked);
+    if (!w->args->json && w->unchecked > 0)
+        printf("  completeness cannot be checked for the format of %llu file%s; use --original\n",
+               w->unchecked, w->unchecked == 1 ? "" : "s");
     mirror_check_report(&w->mirrors, w->args->json ? j : NULL);
     if (w->args->json && cli_print_json(j) != 0)
         return 1;
@@ -229,6 +244,7 @@ static bool visit(struct walk *w, const char *root, const FTSENT *e)
     if (e->fts_info != FTS_D && !(e->fts_info == FTS_F && is_inbox_marker(e)) &&
         e->fts_info != FTS_SL && e->fts_info != FTS_DEFAULT)
         mirror_check_file(&w->mirrors, copy);
+    count_unchecked(w, copy, text);
     w->unsafe += !is_safe;
     w->files += is_yes(text);
     if (e->fts_level == 0)
@@ -297,7 +313,10 @@ int cli_safe(struct cli_args *a)
     if (!S_ISDIR(st.st_mode) && a->original == NULL) {
         mirror_check_file(&w.mirrors, a->rest[0]);
         text = cli_read_attr(a->rest[0], "safe");
-        return text != NULL ? conclude(&w, text) : 1;
+        if (text == NULL)
+            return 1;
+        count_unchecked(&w, a->rest[0], text);
+        return conclude(&w, text);
     }
     w.listed = a->json && S_ISDIR(st.st_mode) ? vs_json_array() : NULL;
     code = walk(&w, a->original != NULL ? a->original : a->rest[0]);

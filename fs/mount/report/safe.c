@@ -79,6 +79,19 @@ static const char *content_fault(struct vsfs *fs, uint64_t ino)
                         : NULL;
 }
 
+bool safe_checks_completeness(struct vsfs *fs, uint64_t ino)
+{
+    struct source s = { .fs = fs };
+    struct ns_attr attr;
+    bool has_length;
+
+    if (content_load_wait(fs->meta, ino, &s.content, &attr) < 0)
+        return false;
+    has_length = box_scan_has_length(s.content->size, source_read, &s);
+    content_put(s.content);
+    return has_length && !s.has_failed;
+}
+
 static const char *name_fault(struct vsfs *fs, const struct ns_attr *attr)
 {
     struct inode *i = inode_find(fs->inodes, attr->ino);

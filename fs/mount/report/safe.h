@@ -18,6 +18,8 @@
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
 /* The same, but also "no" if the file shows signs of an interrupted copy. */
 void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
+/* Whether the format of the file lets safe_verdict() notice that its end is missing. */
+bool safe_checks_completeness(struct vsfs *fs, uint64_t ino);
 
 /* Read up to SAFE_RANGE_BYTES at `offset` from the nodes, bypassing all caches of the mount, and
  * write "VERSION SIZE SHA256": the version and size of the file, and the hash of that range. */

@@ -117,6 +117,11 @@ static int xattr_durable(struct vsfs *fs, const struct file_info *i, struct vs_b
     return xattr_text(ret, text);
 }
 
+static int xattr_completeness(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
+{
+    return xattr_text(ret, safe_checks_completeness(fs, i->attr.ino) ? "checked" : "unchecked");
+}
+
 /* `number` is the OFFSET of user.vstack.digest.OFFSET. */
 static int xattr_digest(struct vsfs *fs, uint64_t ino, const char *number, struct vs_buf *ret)
 {
@@ -230,6 +235,7 @@ static const struct {
     { "placement", FILE_INFO_PLACES, NULL, xattr_placement },
     { "safe", FILE_INFO_READ, NULL, xattr_safe },
     { "durable", FILE_INFO_READ, NULL, xattr_durable },
+    { "completeness", 0, NULL, xattr_completeness },
     { "info", FILE_INFO_PLACES, NULL, xattr_info },
     { "created", 0, NULL, xattr_created },
     { "views", 0, NULL, xattr_views },

@@ -16,12 +16,16 @@ tree_has() { # names in the root that begin with $1
 vs_mount -o alias=3600 # rsync continues a published half by its alias
 says_nothing=" ts mpg flv ogv "
 n=0
-for container in "${CONTAINERS[@]}"; do
-    film=$(make_video "$container" small)
+ffmpeg -nostdin -v error -f lavfi -i testsrc2=s=320x180:r=25:d=1 -c:v mpeg2video -q:v 2 "$WORK/clip.mxf"
+for container in "${CONTAINERS[@]}" mxf; do
+    film=$WORK/clip.mxf
+    [ "$container" = mxf ] || film=$(make_video "$container" small)
     ext=${film##*.} bytes=$(stat -c %s "$film")
     # As real muxers and cameras leave them, whole films are never held back.
     cp "$film" "$MNT/inbox/$container-whole.$ext"
     await 20 same "$film" "$MNT/$container-whole.$ext"
+    equal "unchecked files of $container" "$(vs safe --json "$MNT/$container-whole.$ext" | jq .completeness_unchecked)" \
+        "$([[ $says_nothing == *" $container "* ]] && echo 1 || echo 0)"
     { cat "$film"; head -c 4321 /dev/zero; echo "a trailer of the camera's own"; } >"$WORK/trailing.$ext"
     cp "$WORK/trailing.$ext" "$MNT/inbox/$container-trailing.$ext"
     await 20 same "$WORK/trailing.$ext" "$MNT/$container-trailing.$ext"

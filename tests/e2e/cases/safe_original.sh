@@ -30,6 +30,11 @@ says yes 'yes: 5 files' "$MNT"
 says yes 'card/: yes: 4 files' "$MNT/card/" --original "$CARD/"
 says yes 'a.mkv: yes' "$MNT/card/DCIM/a.mkv" --original "$CARD/DCIM/a.mkv"
 
+# ---- formats without a length ----
+says yes 'completeness cannot be checked for the format of 1 file;' "$MNT/card/DCIM/b.ts"
+says yes '"completeness_unchecked":\s*1' "$MNT/card/DCIM" --json
+says yes '"completeness_unchecked":\s*0' "$MNT/card/DCIM" --json --original "$CARD/DCIM"
+
 # ---- what is no evidence ----
 says no 'the original has no files' "$MNT/card" --original "$WORK/unmounted"
 says no 'has no files' "$WORK/unmounted"

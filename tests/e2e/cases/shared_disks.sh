@@ -38,7 +38,7 @@ vs_umount
 for n in 1 2 3 4 5; do small_disk "$D/$n" 200M; done
 new_library 'the loss of any 2 of 5 disks' "$D"/{1..5}/a
 tolerates 2/5 0/1
-equal "verdict" "$(vs safe "$MNT/video")" "$MNT/video: yes"
+equal "verdict" "$(vs safe --json "$MNT/video" | jq -r .text)" yes
 reported vs status --mount "$MNT" | finds 'survives  the loss of any 2 of 5 disks'
 rm -r "$D/5/a"
 tolerates 1/4 0/1
