@@ -4,6 +4,7 @@
  * emptied directory is hidden from listings, until a name is made in it or below it. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
@@ -80,20 +81,25 @@ void inbox_dir_gone(struct inbox *b, uint64_t dir)
     }
 }
 
-void inbox_dir_active(struct inbox *b, uint64_t dir)
+/* `d` may be NULL. The caller holds b->lock. */
+static void dir_note_activity(struct inbox_dir *d, int64_t now_ns)
 {
-    int64_t now_ns = vs_now_ns(b->fs->clock);
-    struct inbox_dir *d;
-
-    VS_LOCK_SCOPE(&b->lock);
-    d = inbox_dir_find(b, dir);
     if (d == NULL)
         return;
     if (d->active_ns == 0 || now_ns - d->active_ns > INBOX_BATCH_GAP_S * VS_NS_PER_S) {
         d->batch_ns = now_ns;
-        d->videos_listed = false;
+        d->videos_listed = d->stems_listed = false;
     }
     d->active_ns = now_ns;
+}
+
+void inbox_dir_active(struct inbox *b, uint64_t dir)
+{
+    int64_t now_ns = vs_now_ns(b->fs->clock);
+
+    VS_LOCK_SCOPE(&b->lock);
+    dir_note_activity(inbox_dir_find(b, dir), now_ns);
+    dir_note_activity(inbox_card_find(b, dir), now_ns);
 }
 
 void inbox_dir_used(struct inbox *b, struct inbox_name made)

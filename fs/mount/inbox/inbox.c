@@ -21,6 +21,7 @@ int inbox_start(struct inbox **ret, struct vsfs *fs)
         return -ENOMEM;
     b->fs = fs;
     pthread_mutex_init(&b->lock, NULL);
+    pthread_mutex_init(&b->card_lock, NULL);
     pthread_cond_init(&b->changed, NULL);
     vs_list_init(&b->expected);
     vs_list_init(&b->waits);
@@ -57,12 +58,14 @@ void inbox_stop(struct inbox *b)
     inbox_quiesce(b);
     inbox_aliases_expire(b, INT64_MAX);
     inbox_videos_clear(b);
+    inbox_stems_clear(b);
     HASH_ITER (hh, b->dirs, d, next) {
         HASH_DEL(b->dirs, d);
         free(d);
     }
     vs_list_each (x, &b->expected, link)
         free(x);
+    pthread_mutex_destroy(&b->card_lock);
     pthread_cond_destroy(&b->changed);
     pthread_mutex_destroy(&b->lock);
     free(b);
@@ -182,7 +185,7 @@ bool inbox_wait(struct vsfs *fs, struct inbox_wait *w)
         return false;
     /* A lookup in the library needs this file, so it is published without the rest of its wait. */
     vs_list_each (t, &b->waiting, link) {
-        if (t->s.ino == x->ino && (t->why == INBOX_FOR_START || t->why == INBOX_FOR_VIDEO))
+        if (t->s.ino == x->ino && (t->why == INBOX_FOR_START || inbox_waits_for_number(t->why)))
             inbox_task_end_wait(t, true);
     }
     w->inbox = b;

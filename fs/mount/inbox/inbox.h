@@ -11,7 +11,8 @@
  * lacks bytes, by its container or because it has holes, waits for them until it has not changed
  * for INBOX_UNFINISHED_WAIT_S. If the name is taken in the tree by a shorter file with the same
  * beginning, the longer file replaces it. Emptied directories are hidden, and removed after
- * INBOX_DIR_WAIT_S without any operation in the inbox.
+ * INBOX_DIR_WAIT_S without any operation in the inbox. The files of a camera card or disc wait for
+ * each other (fs/mount/inbox/card.h).
  *
  * Happy path: the file is flushed and from then on "expected", so that a lookup at its place in the
  * tree waits; it is released, a PUBLISH moves it, and it gets an alias and a line in the log.

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/base/log.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/names.h"
@@ -148,7 +149,7 @@ static int list_failure(struct inbox *b, const char *path)
 }
 
 /* Add the reason why a file waits, and for how long. */
-static void list_why(struct vsfs *fs, struct vs_json *j, const struct ns_dirent *e,
+static void list_why(struct vsfs *fs, struct vs_json *j, uint64_t dir, const struct ns_dirent *e,
                      const char *path)
 {
     struct inbox_task w = { .why = INBOX_FOR_NOTHING };
@@ -168,6 +169,9 @@ static void list_why(struct vsfs *fs, struct vs_json *j, const struct ns_dirent 
         reason = "is empty, and is published soon if it stays so";
     else if (failure == -EEXIST)
         reason = "its name is taken in the library; rename one of the two";
+    else if (failure == 0 && inbox_is_in_card(fs->inbox, dir))
+        reason = "waits for the rest of its card or disc; to publish all of that now: "
+                 "vstackfs inbox publish NAME";
     if (reason != NULL)
         vs_json_set_text(j, "reason", reason);
     if (w.whole_bytes > 0)
@@ -226,7 +230,7 @@ static int list_file(struct vsfs *fs, struct inbox_lister *l, uint64_t ino, stru
     if (whole_bytes > 0)
         vs_json_set_u64(j, "whole_size", whole_bytes);
     if (!writers && e != NULL)
-        list_why(fs, j, e, path);
+        list_why(fs, j, at.dir, e, path);
     vs_json_add(l->files, j);
     return 0;
 }

@@ -8,6 +8,7 @@
  * No lock is held during this, because stores may be slow. The result is valid only for the
  * versions that were read. */
 #include "common/base/cleanup.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/tree/file_info.h"
@@ -169,6 +170,58 @@ int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct c
     return whole == NULL ? 0 : look_at_part(fs, s, &there, whole, ret);
 }
 
+bool inbox_is_duplicate(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there)
+{
+    struct content *a = NULL, *b = NULL;
+    struct ns_attr attr;
+    bool is_same;
+
+    if ((file->mode & S_IFMT) != (there->mode & S_IFMT) || file->size != there->size ||
+        file->content != there->content)
+        return false;
+    if (file->ino == there->ino || (S_ISREG(file->mode) && file->size == 0))
+        return true;
+    if (content_load_wait(fs->meta, file->ino, &a, &attr) < 0 ||
+        content_load_wait(fs->meta, there->ino, &b, &attr) < 0)
+        is_same = false;
+    else if (a->kind == NS_CONTENT_CHUNKS && b->kind == NS_CONTENT_CHUNKS)
+        is_same = a->head.has_sha && b->head.has_sha &&
+                  memcmp(a->head.sha256, b->head.sha256, VS_SHA256_BYTES) == 0;
+    else
+        is_same = a->kind == NS_CONTENT_INLINE && range_is_equal(fs, a, b, 0, a->size) == 1;
+    content_put(a);
+    content_put(b);
+    return is_same;
+}
+
+int inbox_look_at_pair(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there,
+                       struct inbox_look *ret)
+{
+    const bool may_replace = file->uid == there->uid || file->uid == 0;
+    struct content *whole;
+    struct ns_attr attr;
+    int r;
+
+    *ret = (struct inbox_look){ .version = file->version, .name_is_taken = true };
+    if (inbox_is_duplicate(fs, file, there)) {
+        ret->heal = place_is_to_heal(fs, there, file->ino);
+        return 1;
+    }
+    if (!may_replace || !S_ISREG(file->mode) || !S_ISREG(there->mode))
+        return 0;
+    if (there->size == 0) {
+        ret->part = there->ino;
+        ret->part_version = there->version;
+        return 1;
+    }
+    r = content_load_wait(fs->meta, file->ino, &whole, &attr);
+    if (r < 0)
+        return r;
+    r = look_at_part(fs, &(struct inbox_settle){ .ino = file->ino }, there, whole, ret);
+    content_put(whole);
+    return r < 0 ? r : ret->part != 0;
+}
+
 /* ---- the whole examination ---- */
 
 /* Return why a file that lacks no bytes must wait for other files. */
@@ -228,6 +281,8 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
                struct inbox_look *ret)
 {
     struct look_reader l = { .fs = fs, .content = look_content(fs, i, version) };
+    const bool is_in_card = inbox_is_in_card(fs->inbox, s->at.dir);
+    bool may_share_stem;
     int r = 0;
 
     *ret = (struct inbox_look){ .version = version };
@@ -239,10 +294,14 @@ int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, u
         ret->why = INBOX_FOR_BYTES;
     else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0)
         ret->why = INBOX_FOR_HOLES;
-    else if (l.content->size > 0)
+    else if (l.content->size > 0 && !is_in_card)
         ret->why = look_at_companions(fs, s->at, l.content, ret->is_init_segment);
     if (ret->why == INBOX_FOR_NOTHING || s->due_version == ret->version || s->at_once)
         r = inbox_look_at_target(fs, s, l.content, ret);
+    /* A sidecar file is asked about as well, because its stem may need a number for it. */
+    may_share_stem = !is_in_card && ret->part == 0 && l.content->size > 0;
+    if (may_share_stem && inbox_stem_waits(fs, s->at) && ret->why == INBOX_FOR_NOTHING)
+        ret->why = INBOX_FOR_STEM;
     content_put(l.content);
     return r;
 }

@@ -4,12 +4,22 @@
  * soon as the stored name is removed. */
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
+#include "meta/model/name.h"
 #include <errno.h>
 #include <sys/stat.h>
 
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
 {
     return a->dir == b->dir && a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
+}
+
+struct inbox_name inbox_name_numbered(struct inbox_name at, unsigned number)
+{
+    struct inbox_name to = at;
+
+    if (number > 1 && at.len > 0)
+        to.len = ns_name_numbered(at.text, at.len, number, to.text);
+    return to;
 }
 
 bool inbox_name_stays(struct inbox_name at)

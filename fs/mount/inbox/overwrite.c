@@ -144,7 +144,10 @@ static int protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes, enum ch
         (change == CHANGE_OVERWRITES || !inbox_is_unfinished(fs, i, &attr))) {
         VS_LOCK_SCOPE(&i->names);
         r = inbox_publish_first(fs, i->ino, inbox_name_of(i));
-        r = r < 0 ? r : inbox_is_upload(fs, i, &attr);
+        if (r == 0)
+            r = inbox_is_upload(fs, i, &attr);
+        else if (r == 1) /* Another mount may have it under a numbered name, about to publish it. */
+            r = 0;
     }
     if (r == 1 && !f->changed && keep_bytes == 0 && may_copy) {
         VS_LOCK_SCOPE(&i->names);

@@ -33,6 +33,8 @@ int inbox_leave(struct vsfs *fs, const struct file *f, struct inode *i, bool set
 
 /* ---- functions of fs/mount/inbox/names.c ---- */
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
+/* Return "NAME (2).EXT" for 2, and the name itself for 1. */
+struct inbox_name inbox_name_numbered(struct inbox_name at, unsigned number);
 /* Say whether a file is not published while it has this name. */
 bool inbox_name_stays(struct inbox_name at);
 /* Like inbox_unlink(), but a stored file is deleted. (waits) */
@@ -110,7 +112,21 @@ struct inbox_name inbox_sidecar_name(struct inbox *b, struct inbox_name at);
 /* Say whether this is a sidecar file whose video may be still to come. (waits) */
 bool inbox_sidecar_waits(struct vsfs *fs, struct inbox_name at);
 
+/* ---- functions of fs/mount/inbox/stem.c ---- */
+/* Say whether this file waits for others of its stem. (waits) */
+bool inbox_stem_waits(struct vsfs *fs, struct inbox_name at);
+/* Return the name with which this file is published. (waits) */
+struct inbox_name inbox_stem_name(struct vsfs *fs, struct inbox_name at);
+void inbox_stem_published(struct inbox *b, struct inbox_name at, unsigned number);
+void inbox_stems_clear(struct inbox *b);
+
 /* ---- functions of fs/mount/inbox/publish.c ---- */
+struct inbox_look;
+/* Publish a file of a card through s->card_dir. The caller holds inode->names. (waits) */
+int inbox_publish_card_file(struct vsfs *fs, const struct inbox_settle *s,
+                            const struct inbox_look *look);
+/* Return how long a file waits that is empty, or has a reason in `look`. */
+int64_t inbox_whole_wait_s(const struct ns_attr *attr, const struct inbox_look *look);
 /* A complete file got this name by rename, link, symlink or mknod: publish it soon, unless the name
  * is temporary. */
 void inbox_named(struct vsfs *fs, uint64_t ino, struct inbox_name at);
@@ -156,6 +172,12 @@ struct content;
 int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret);
 
+/* Say whether PUBLISH would find the same content in both files. (waits) */
+bool inbox_is_duplicate(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there);
+/* 1: `there` is a duplicate of `file`, or an interrupted copy that it may replace; *ret is then
+ * ready for the publish. 0: it is another file. (waits) */
+int inbox_look_at_pair(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there,
+                       struct inbox_look *ret);
 /* Compare two contents by reading them. False if the mount ends meanwhile. (waits) */
 bool inbox_has_other_bytes(struct vsfs *fs, struct content *a, struct content *b);
 

@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/notify.h"
@@ -24,6 +25,12 @@ enum publish_mode {
     PUBLISH_BESIDE,    /* Replace nothing. */
     PUBLISH_FOR_TRASH, /* Take any free name, and tell nobody. */
 };
+
+/* Return the directory of the inbox whose counterpart gets the file. */
+static uint64_t source_dir(const struct inbox_settle *s)
+{
+    return s->card_dir != 0 ? s->card_dir : s->at.dir;
+}
 
 /* ---- results for `inbox ls` and the log ---- */
 
@@ -51,7 +58,7 @@ static void log_published(struct inbox *b, const struct inbox_settle *s, const s
     char from[INBOX_PATH_MAX], to[INBOX_PATH_MAX];
 
     inbox_path(b, s->at, from);
-    inbox_path(b, inbox_name(s->at.dir, a->name, a->name_len), to);
+    inbox_path(b, inbox_name(source_dir(s), a->name, a->name_len), to);
     if (a->published == NS_PUBLISHED_MOVED)
         vs_info("inbox: %s -> %s", from, to);
     else
@@ -130,9 +137,11 @@ static void published(struct vsfs *fs, const struct inbox_settle *s, const struc
     /* An empty file is dropped if its name is taken, and is no copy of that file. */
     if (a->published == NS_PUBLISHED_SAME && a->attr.size != a->replaced.size)
         inbox_alias_drop(fs, s->at.dir, s->at.text, s->at.len);
+    if (mode != PUBLISH_FOR_TRASH && s->card_dir == 0)
+        inbox_stem_published(fs->inbox, s->at, published_number(s, a));
     inbox_video_note(fs->inbox, s->at, published_number(s, a)); /* before the alias is complete */
     inbox_alias_set(fs->inbox, s->at, a->attr.ino, inbox_name(a->dir, a->name, a->name_len));
-    inbox_dir_set_mirror(fs->inbox, s->at.dir, a->dir);
+    inbox_dir_set_mirror(fs->inbox, source_dir(s), a->dir);
     displace(fs, a);
     if (a->published == NS_PUBLISHED_SAME)
         published_same(fs, &a->attr);
@@ -162,20 +171,32 @@ static int wait_for(struct vsfs *fs, const struct inbox_settle *s, uint64_t vers
     return inbox_task_start(fs->inbox, &t, wait_s * VS_NS_PER_S);
 }
 
-/* Give a sidecar file the number of its video, if possible. Returns the name that it has then. */
-static struct inbox_name number_sidecar(struct vsfs *fs, struct inbox_name at)
+/* Return the name in the inbox that has the number of the file's card, video or stem. */
+static struct inbox_name numbered_name(struct vsfs *fs, const struct inbox_settle *s,
+                                       const struct inbox_look *look, enum publish_mode mode)
 {
-    struct inbox_name to = inbox_sidecar_name(fs->inbox, at);
+    struct inbox_name to;
+
+    if (s->card_dir != 0)
+        return inbox_name(s->card_dir, s->at.text, s->at.len);
+    to = inbox_sidecar_name(fs->inbox, s->at);
+    if (to.len != s->at.len || look->part != 0 || mode == PUBLISH_FOR_TRASH)
+        return to;
+    return inbox_stem_name(fs, s->at);
+}
+
+static int rename_in_inbox(struct vsfs *fs, struct inbox_name at, struct inbox_name to)
+{
     struct ns_entry rename = { .kind = NS_E_RENAME,
                                .flags = NS_RENAME_NOREPLACE,
                                .parent = at.dir,
                                .name = at.text,
                                .name_len = at.len,
-                               .new_parent = at.dir,
+                               .new_parent = to.dir,
                                .new_name = to.text,
                                .new_name_len = to.len };
 
-    return to.len == at.len || vsfs_change(fs, &rename, NULL) < 0 ? at : to;
+    return inbox_name_equal(&at, &to) ? 0 : vsfs_change(fs, &rename, NULL);
 }
 
 /* Return what to do if the name is taken, as enum ns_taken. */
@@ -192,18 +213,19 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
                    enum publish_mode mode, struct ns_answer *ret)
 {
     struct ns_entry e = { .kind = NS_E_PUBLISH,
-                          .parent = s->at.dir,
+                          .parent = source_dir(s),
                           .taken = taken_policy(fs, s->at, mode),
                           .ino = look->part,
                           .base_version = look->part_version,
                           .count = look->version };
-    struct inbox_name name;
+    struct inbox_name name = numbered_name(fs, s, look, mode);
     struct ns_attr there;
+    const bool wants_alias = !s->recover && !s->omits_alias && mode != PUBLISH_FOR_TRASH;
     bool alias = false;
     int r;
 
     /* The journal checks that the compared file is unchanged only if that file is shorter. */
-    if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, s->at), &there) == 0 &&
+    if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, name), &there) == 0 &&
         there.ino == look->part && there.version == look->part_version)
         e.taken = NS_TAKEN_REPLACE;
     if (look->heal)
@@ -212,12 +234,15 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     if (!s->at_once)
         e.taken |= NS_TAKEN_CHECKED;
     /* If there are too many aliases, the film is published without one. */
-    if (!s->recover && fs->opt.alias_s > 0 && mode != PUBLISH_FOR_TRASH)
+    if (wants_alias && fs->opt.alias_s > 0)
         alias = inbox_alias_add(fs->inbox, s->at, s->ino) == 0;
-    name = number_sidecar(fs, s->at);
+    r = rename_in_inbox(fs, s->at, name);
+    if (r < 0)
+        name = s->at;
     e.name = name.text;
     e.name_len = name.len;
-    r = vsfs_change(fs, &e, ret);
+    if (r == 0 || s->card_dir == 0) /* Without its number, a file would join another card. */
+        r = vsfs_change(fs, &e, ret);
     if (r == 0)
         published(fs, s, ret, look, mode);
     if (r == 0 || mode == PUBLISH_FOR_TRASH)
@@ -230,6 +255,15 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     if (r == -EACCES)
         wait_for(fs, s, look->version, 0, INBOX_FOR_RIGHTS, INBOX_REFUSED_WAIT_S);
     return r;
+}
+
+int inbox_publish_card_file(struct vsfs *fs, const struct inbox_settle *s,
+                            const struct inbox_look *look)
+{
+    const bool is_desktop = file_kind_of(s->at.text, s->at.len) == FILE_KIND_DESKTOP;
+    struct ns_answer answer;
+
+    return publish(fs, s, look, is_desktop ? PUBLISH_NORMAL : PUBLISH_BESIDE, &answer);
 }
 
 /* ---- settling a file: publish it, leave it, or let it wait ---- */
@@ -245,7 +279,7 @@ static int64_t waited_s(const struct vsfs *fs, const struct ns_attr *attr, int64
     return s < 0 ? 0 : s < wait_s ? s : wait_s;
 }
 
-static int64_t whole_wait_s(const struct ns_attr *attr, const struct inbox_look *look)
+int64_t inbox_whole_wait_s(const struct ns_attr *attr, const struct inbox_look *look)
 {
     if (attr->size == 0)
         return INBOX_EMPTY_WAIT_S;
@@ -253,6 +287,7 @@ static int64_t whole_wait_s(const struct ns_attr *attr, const struct inbox_look 
     case INBOX_FOR_START:
         return look->is_init_segment ? INBOX_INIT_WAIT_S : INBOX_START_WAIT_S;
     case INBOX_FOR_VIDEO:
+    case INBOX_FOR_STEM:
         return INBOX_SIDECAR_WAIT_S;
     case INBOX_FOR_ORIGINAL:
         return INBOX_ORIGINAL_WAIT_S;
@@ -265,12 +300,12 @@ static int settle_wait(struct vsfs *fs, const struct inbox_settle *s, const stru
                        const struct inbox_look *look)
 {
     const struct inbox_name target = inbox_target(fs->inbox, s->at);
-    int64_t wait_s = whole_wait_s(attr, look);
+    int64_t wait_s = inbox_whole_wait_s(attr, look);
     struct ns_attr original;
     int r;
 
     if (look->why == INBOX_FOR_ORIGINAL ||
-        (s->recover && attr->size > 0 && look->why != INBOX_FOR_VIDEO))
+        (s->recover && attr->size > 0 && !inbox_waits_for_number(look->why)))
         wait_s -= waited_s(fs, attr, wait_s);
     r = wait_for(fs, s, attr->version, look->whole_bytes, look->why, wait_s);
     /* The original may have been removed since the examination, when nothing waited for it yet. */
@@ -322,9 +357,11 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     }
     if (v == INBOX_WAIT && has_waited_enough(fs, s, &attr, look))
         v = INBOX_PUBLISH;
+    if (v == INBOX_PUBLISH && inbox_is_in_card(fs->inbox, s->at.dir))
+        return s->at_once ? inbox_card_publish_now(fs, s) : inbox_card_file_ready(fs, s);
     if (v == INBOX_PUBLISH)
         return publish(fs, s, look, PUBLISH_NORMAL, &answer);
-    if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || look->why == INBOX_FOR_VIDEO))
+    if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || inbox_waits_for_number(look->why)))
         /* A lookup in the tree can end this wait, so the file stays expected. */
         return settle_wait(fs, s, &attr, look);
     if (v == INBOX_WAIT || !facts.writers || (attr.flags & NS_F_FLUSHED) == 0)
@@ -388,8 +425,12 @@ static int publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at,
     if (!S_ISREG(attr.mode) || attr.size == 0 || (attr.flags & NS_F_FLUSHED) == 0 ||
         file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP || inbox_is_recording(fs, ino, at))
         return 0;
-    (void)inbox_look_at_target(fs, &s, NULL, &look);
-    r = publish(fs, &s, &look, mode, &answer);
+    if (inbox_is_in_card(fs->inbox, at.dir)) {
+        r = inbox_card_publish_now(fs, &s);
+    } else {
+        (void)inbox_look_at_target(fs, &s, NULL, &look);
+        r = publish(fs, &s, &look, mode, &answer);
+    }
     if (r == -EEXIST || r == -EACCES)
         return 0; /* The library refuses it. */
     return r == 0 || r == -ENOENT ? 1 : r;

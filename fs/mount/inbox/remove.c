@@ -11,6 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/notify.h"
@@ -172,6 +173,8 @@ static void restore(struct vsfs *fs, const struct inbox_recent *file)
 
 int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink)
 {
+    /* From the trash, a file would be restored into the folder of another card. */
+    const bool is_in_card = inbox_is_in_card(fs->inbox, at.dir);
     bool is_open = inode_state(i).writers > 0;
     struct ns_attr attr;
     int r;
@@ -195,7 +198,7 @@ int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool 
     if (is_unlink) /* It may be unknown if another mount has written the file. */
         inode_set_name(i, at.dir, at.text, at.len);
     /* A file manager removes its partial copy when the user cancels. */
-    if (is_unlink && (is_open || inbox_is_unfinished(fs, i, &attr))) {
+    if (is_unlink && !is_in_card && (is_open || inbox_is_unfinished(fs, i, &attr))) {
         r = discard(fs, i->ino, at, true);
         return r != 0 ? r : inbox_publish_beside(fs, i->ino, at);
     }
@@ -225,10 +228,13 @@ int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns
 static void rewrite_begins(struct vsfs *fs, struct inbox_name original)
 {
     struct inbox_recent file = { .at = original };
+    struct inbox_task wait;
     struct ns_attr attr;
 
     if (inbox_stat(fs, original, &attr) == 0) /* Its publish may be due, but not done yet. */
         (void)inbox_settle(fs, &(struct inbox_settle){ .ino = attr.ino, .at = original });
+    if (inbox_waiting_find(fs->inbox, attr.ino, &wait) && wait.why == INBOX_FOR_STEM)
+        (void)inbox_settle(fs, &wait.s);
     if (inbox_alias_place(fs, original, &file.place) < 0 || inbox_stat(fs, file.place, &attr) < 0)
         return;
     file.ino = attr.ino;

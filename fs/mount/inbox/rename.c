@@ -9,6 +9,7 @@
  * Lock order: the `names` of both inodes, lower number first. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/lost_name.h"
 #include "fs/mount/inode/notify.h"
@@ -154,10 +155,13 @@ static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_n
 {
     if (found_dir(f)) {
         struct meta_req dir = { .op = META_GETATTR, .ino = f->attr.ino };
+        const bool was_in_card = inbox_is_in_card(fs->inbox, f->attr.ino);
 
         inbox_dir_moved(fs->inbox, f->attr.ino, to);
         if (inbox_has_dir(fs->inbox, to.dir) && meta_call(fs->meta, &dir) == 0)
             inbox_dir_set_mirror(fs->inbox, f->attr.ino, dir.attr.mirror);
+        if (was_in_card) /* Its files have no waits of their own. */
+            inbox_recover_soon(fs);
         return;
     }
     if (f->inode != NULL)

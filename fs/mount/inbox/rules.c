@@ -106,6 +106,7 @@ const char *inbox_why_text(enum inbox_why why)
         [INBOX_FOR_BYTES] = "looks unfinished",
         [INBOX_FOR_HOLES] = "looks unfinished: parts of it were never written",
         [INBOX_FOR_VIDEO] = "is a sidecar file, and waits briefly for its video",
+        [INBOX_FOR_STEM] = "waits briefly for files of the same name with other extensions",
         [INBOX_FOR_PLAYLIST] = "looks unfinished: the playlist has no end yet",
         [INBOX_FOR_PARTS] = "looks unfinished: part of a recording whose playlist has no end yet",
         [INBOX_FOR_START] = "looks unfinished: may be the first part of a recording",
@@ -118,6 +119,11 @@ const char *inbox_why_text(enum inbox_why why)
     };
 
     return texts[why];
+}
+
+bool inbox_waits_for_number(enum inbox_why why)
+{
+    return why == INBOX_FOR_VIDEO || why == INBOX_FOR_STEM;
 }
 
 enum inbox_verdict inbox_decide(const struct inbox_facts *f)

@@ -44,6 +44,7 @@ enum inbox_why {
     INBOX_FOR_BYTES, /* By its container, more bytes belong to it. */
     INBOX_FOR_HOLES, /* It has ranges that were never written. */
     INBOX_FOR_VIDEO, /* It is a sidecar file, and its video may be still to come. */
+    INBOX_FOR_STEM,  /* Another file of its stem may be still to come, and need a number. */
     /* It is a playlist without an end, which a recorder replaces again and again. */
     INBOX_FOR_PLAYLIST,
     INBOX_FOR_PARTS,    /* A playlist without an end in the same directory names it. */
@@ -54,6 +55,8 @@ enum inbox_why {
 };
 /* Return the reason as text for users; NULL if there is none. */
 const char *inbox_why_text(enum inbox_why why);
+/* Say whether the file waits only to learn its number from another file. */
+bool inbox_waits_for_number(enum inbox_why why);
 
 struct inbox_facts {
     const struct ns_attr *attr; /* committed attributes */

@@ -17,6 +17,9 @@ struct inbox_settle {
     bool recover;         /* set at the start of the mount, when not much may be read */
     /* set by a command: publish whatever the name or state is; -EBUSY while the file is written */
     bool at_once;
+    /* for a file of a card: the directory of the inbox from which it is published; otherwise 0 */
+    uint64_t card_dir;
+    bool omits_alias;
 };
 
 /* A call on fs->ops, usually of inbox_settle(). A task with a delay is *waiting*. */

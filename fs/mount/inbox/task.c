@@ -41,7 +41,7 @@ static void task_run(struct vs_job *job)
 
     VS_LOCK_SCOPE(&b->lock);
     d = inbox_dir_find(b, t->s.at.dir);
-    if ((t->why == INBOX_FOR_VIDEO || t->why == INBOX_FOR_MERGE) && t->due_ns <= now_ns &&
+    if ((inbox_waits_for_number(t->why) || t->why == INBOX_FOR_MERGE) && t->due_ns <= now_ns &&
         now_ns < t->latest_ns && d != NULL && now_ns - d->active_ns < SIDECAR_WAIT_NS)
         t->due_ns = now_ns + SIDECAR_WAIT_NS;
     if (!vs_list_empty(&t->link) && t->due_ns > now_ns) {
@@ -127,6 +127,13 @@ static bool belongs_to(const struct inbox_name *name, const struct inbox_name *o
            file_is_sidecar_of(name->text, name->len, owner->text, owner->len);
 }
 
+static bool has_same_stem(const struct inbox_name *a, const struct inbox_name *b)
+{
+    const size_t stem = file_stem_bytes(a->text, a->len);
+
+    return stem == file_stem_bytes(b->text, b->len) && memcmp(a->text, b->text, stem) == 0;
+}
+
 void inbox_waiting_release(struct inbox *b, struct inbox_name at)
 {
     bool is_playlist = inbox_is_playlist(at.text, at.len);
@@ -136,6 +143,7 @@ void inbox_waiting_release(struct inbox *b, struct inbox_name at)
     vs_list_each (t, &b->waiting, link) {
         if (t->s.at.dir == at.dir &&
             (((t->why == INBOX_FOR_PARTS || t->why == INBOX_FOR_START) && is_playlist) ||
+             (t->why == INBOX_FOR_STEM && has_same_stem(&t->s.at, &at)) ||
              (t->why == INBOX_FOR_VIDEO && belongs_to(&t->s.at, &at))))
             inbox_task_end_wait(t, true);
     }

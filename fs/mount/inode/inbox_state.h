@@ -47,6 +47,7 @@ struct inbox_dir {
     uint64_t uses;
     int64_t active_ns, batch_ns; /* last activity in it, and start of the current batch */
     bool videos_listed;          /* whether this batch has read the names in `mirror` */
+    bool stems_listed;           /* the same for fs/mount/inbox/stem.c */
     unsigned children;           /* number of directories in `dirs` whose parent it is */
     bool emptied;                /* whether it is hidden in listings and will be removed */
     UT_hash_handle hh;
@@ -73,7 +74,8 @@ struct inbox_recent {
 struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
-    pthread_cond_t changed; /* signalled when a task or a publish has ended */
+    pthread_mutex_t card_lock; /* see fs/mount/inbox/card.c */
+    pthread_cond_t changed;    /* signalled when a task or a publish has ended */
     bool stopping;
     unsigned tasks; /* number of tasks, waiting ones included; the stop waits for them */
     struct vs_worker late_recovery; /* waits for the fence, see inbox_recover() */
@@ -81,6 +83,7 @@ struct inbox {
     struct inbox_dir *dirs;
     struct inbox_alias *aliases;
     struct inbox_video *videos;
+    struct inbox_stem *stems;
     struct inbox_recent recent[INBOX_RECENT_MAX];
     struct vs_list expected, waits, waiting;
     unsigned expected_count, waiting_count;
