@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""Random sequences of camera cards and discs, copied into the inbox by real programs.
+
+    inbox_cards.py begin|finish WORK FIRST_SEED COUNT MOUNT...
+
+Each seed has its own folder, and all run at once. `begin` copies cards: different ones, the same one again, and one
+with a further clip. Its last copy stops inside a clip, and the caller may then kill the mount. `finish` repeats that
+copy. In the end the library must have each card exactly once, whole and unmixed, and the inbox must be empty.
+"""
+import os
+import random
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from timing import HANG_S
+
+# folder: its index, a file that all cards have in common, and its clips
+LAYOUTS = {
+    "PRIVATE/AVCHD": ("BDMV/INDEX.BDM", "BDMV/MOVIEOBJ.BDM", "BDMV/STREAM/0000{}.MTS"),
+    "BDMV": ("index.bdmv", "MovieObject.bdmv", "STREAM/0000{}.m2ts"),
+    "VIDEO_TS": ("VIDEO_TS.IFO", "VIDEO_TS.VOB", "VTS_01_{}.VOB"),
+    "XDROOT": ("MEDIAPRO.XML", "DISCMETA.XML", "Clip/C000{}.MXF"),
+    "CONTENTS": ("CLIP/0000AB.XML", "ICON/0000AB.BMP", "VIDEO/000{}AB.MXF"),
+}
+COPIES = ['cp -r "$0"/* "$1"', 'cp -a "$0"/* "$1"', 'rsync -aI "$0/" "$1"', 'tar -C "$0" -c . | tar -C "$1" -x']
+# With HASTY=1 a card may follow while the previous one is in the inbox. Only the pause tells them apart then, so this
+# needs a machine on which no copy stalls for 2 s.
+HASTY_PAUSES_S = [3, 5, 6]
+
+
+def read_tree(top):
+    return {str(path.relative_to(top)): path.read_bytes() for path in top.rglob("*") if path.is_file()}
+
+
+class Round:
+    def __init__(self, work, mounts, seed):
+        self.random = random.Random(seed)
+        self.mounts = mounts
+        self.name = f"cards-{seed}"
+        self.work = work / self.name
+        self.folder = list(LAYOUTS)[seed % len(LAYOUTS)]
+        self.index, self.common, self.clip = LAYOUTS[self.folder]
+        first = self.new_card()
+        grown = {**first, self.index: self.random.randbytes(50), self.clip.format(9): self.random.randbytes(70000)}
+        self.cards = [first, *self.random.choices([first, grown, self.new_card()], k=2)]
+        self.last = self.new_card()
+
+    def new_card(self):
+        clips = {self.clip.format(n): self.random.randbytes(150000) for n in range(self.random.randint(1, 3))}
+        return {self.index: self.random.randbytes(50), self.common: b"common", **clips}
+
+    def copy(self, step, card):
+        source = self.work / str(step)
+        for name, content in self.random.sample(list(card.items()), len(card)):
+            path = source / self.folder / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
+        target = self.random.choice(self.mounts) / "inbox" / self.name
+        target.mkdir(exist_ok=True)
+        subprocess.run(["sh", "-c", self.random.choice(COPIES), source, target], check=True)
+
+    def begin(self):
+        for step, card in enumerate(self.cards):
+            self.copy(step, card)
+            if os.environ.get("HASTY"):
+                time.sleep(self.random.choice(HASTY_PAUSES_S))
+            else:
+                self.wait_for(self.is_drained)
+        half = dict(self.random.sample(list(self.last.items()), 2))
+        cut = self.clip.format(0)
+        self.copy("half", {**half, cut: self.last[cut][:self.random.choice([100, 100000])]})
+
+    def finish(self):
+        self.copy("last", self.last)
+        self.wait_for(lambda: self.is_drained() and self.is_right())
+
+    def is_drained(self):
+        return not any(files for _, _, files in os.walk(self.mounts[0] / "inbox" / self.name))
+
+    def wait_for(self, condition):
+        deadline = time.monotonic() + HANG_S
+        while not condition():
+            assert time.monotonic() < deadline, f"{self.name}: {[sorted(card) for card in self.library()]}"
+            time.sleep(0.5)
+
+    def library(self):
+        return [read_tree(top) for top in sorted((self.mounts[0] / self.name).glob(self.folder + "*"))]
+
+    def is_right(self):
+        found, expected = self.library(), [*self.cards, self.last]
+        return all(found.count(card) == 1 for card in expected) and all(card in expected for card in found)
+
+
+def main():
+    phase, work, first, count = sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])
+    rounds = [Round(work, [Path(mount) for mount in sys.argv[5:]], seed) for seed in range(first, first + count)]
+    with ThreadPoolExecutor(count) as pool:
+        list(pool.map(getattr(Round, phase), rounds))
+
+
+main()
