@@ -44,7 +44,7 @@ rounds() {
 each_step() {
     local cases=tests/e2e/cases name path
     local -A settings=([cluster_chaos]="CHAOS_S=$SOAK_S" [model_soak]="MINUTES=$SOAK_MINUTES"
-        [conservation_soak]="MINUTES=$SOAK_MINUTES"
+        [conservation_soak]="MINUTES=$SOAK_MINUTES" [year_soak]="DAYS=$((50 + $(rounds 315)))"
         [meta_chaos]="FAULTS=100 KILLS=25 FREEZES=25 GAP_MS=1000")
 
     "$1" slow make test-slow

@@ -127,7 +127,7 @@ static const struct format_row {
     [7] = { "0.1.0+ac1e02ae", never_needed, NULL },
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
-    [10] = { "1.1.0+00000000", needs_format_10, NULL },
+    [10] = { "1.1.0+737e55e2", needs_format_10, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

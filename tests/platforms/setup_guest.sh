@@ -153,6 +153,15 @@ boot_5() {
     share 'put wedding.mkv second.mkv'
     systemctl start vstack-mirror@main
     cmp wedding.mkv /mnt/mirror/second.mkv
+
+    say "the nightly run mounts its disk, and reports one that it cannot mount"
+    umount /mnt/mirror
+    systemctl mask --runtime mnt-mirror.mount
+    refute systemctl start vstack-mirror@main
+    [ "$(vstackfs status --json | jq -r .cause)" = mirror_failed ]
+    systemctl unmask --runtime mnt-mirror.mount
+    systemctl start vstack-mirror@main
+    vstackfs status
 }
 
 run_this_boot

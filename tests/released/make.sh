@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -19,11 +19,13 @@
 # salvaged and raised; beside it are older metadata in the modes armed, rejected and salvaged, and a removed node.
 # guard.tar.xz is a data directory with files that have left an archive; beside it is a mirror with a staged file.
 # effects.tar.xz is a data directory whose log has effects, and whose registers were salvaged from the indexes.
+# alarms.tar.xz is a data directory with a silent hold, an alarm and running time; beside it is a mirror with checksums and settings.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
 . "$(dirname "$0")/../e2e/s3_lib.sh"
+. "$(dirname "$0")/../e2e/trash_lib.sh"
 no_trash "the samples contain freed space; make_trash turns the trash on"
 need_root "the tree has files of other owners"
 ENCRYPTED_KEY='correct horse battery' # released_stores.sh has it, too
@@ -254,6 +256,32 @@ make_guard() {
     tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - guard mirror | xz -9 >"$OUT/guard.tar.xz"
 }
 
+has_witness() {
+    "$ROOT/tests/e2e/kv_keys.py" "$DATA/meta" | jq -e '.namespace.s == 1 and .namespace.r >= 2'
+}
+
+make_alarms() {
+    set_clock 0
+    VSTACK_TRASH_DAYS=3650 mount_with_clock
+    rm -rf "$CASE_DIR/mirror"
+    mkdir "$MNT/Archive" "$CASE_DIR/mirror"
+    vs trash policy "$MNT/Archive" hold
+    for name in draft wedding; do echo "$name" >"$MNT/Archive/$name"; done
+    lines 1 2000 >"$MNT/long.ts"
+    vs mirror "$MNT" "$CASE_DIR/mirror"
+    touch -d 2020-02-02 "$MNT/Archive/wedding"
+    mv "$MNT/Archive/wedding" "$MNT/Archive/Thumbs.db"
+    rm "$MNT/Archive/Thumbs.db"
+    echo view >"$MNT/Archive/.DS_Store" && echo list >"$MNT/Archive/.DS_Store"
+    set_clock 0 100
+    vs trash config --mount "$MNT"
+    describe alarms
+    vs_umount
+    has_witness
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - alarms mirror | xz -9 >"$OUT/alarms.tar.xz"
+}
+
 make_effects() {
     vs_mount
     lines 1 2000 >"$MNT/salvaged.ts"
@@ -302,7 +330,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

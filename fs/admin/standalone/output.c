@@ -60,6 +60,12 @@ static void print_next_steps(const struct standalone *s, const struct vs_json *s
         printf("  %u. Keep a copy of %s away from this machine.\n", ++number, s->key_file);
     if (s->has_sent_alert)
         printf("  %u. Check that the test alert has arrived.\n", ++number);
+    if (vs_json_get(status, "brake") != NULL)
+        printf(
+            "  %u. Check that no file is missing. Until the deletion hold ends, no space is freed\n"
+            "     and no mirror run completes. To see how to end it, run:\n"
+            "       %svstackfs gc\n",
+            ++number, standalone_sudo());
     print_import(s, &number);
     if (!access_is_granted(s))
         printf("  %u. The library has kept its permissions. To let the group " STANDALONE_GROUP

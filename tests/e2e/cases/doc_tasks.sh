@@ -35,6 +35,7 @@ cp wedding.mkv originals/family
 cp "$(make_video mp4 small)" originals/holiday/DCIM/beach.mp4
 cp "$(make_video mov small)" originals/holiday/DCIM/sunset.mov
 cp -r originals/holiday/DCIM /mnt/card
+touch -d '1 week ago' /mnt/card/DCIM/*
 
 task "Create a library"
 task "Store a video, and delete the original"
@@ -81,4 +82,16 @@ task "Create a library"
 task "Restore everything from the backup"
 has_originals
 vs mirror "$MNT" /mnt/usb
+
+stop_mount
+for disk in /mnt/disk{1,2,4}; do
+    umount "$disk"
+    new_disk "$disk"
+done
+vs_mount
+DOC_CONSOLE_PROMPT='$' typed docs/guide/TASKS.md "## Repair after three lost disks" 'status|mirror|fsck'
+await "$PATIENCE_S" status_is '[.problems[].cause] | join(" ")' chunks_lost
+DOC_CONSOLE_PROMPT='$' typed docs/guide/TASKS.md "## Repair after three lost disks" 'node replace'
+has_originals
+await "$PATIENCE_S" status_is .state ok
 vs_umount

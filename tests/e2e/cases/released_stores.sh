@@ -236,6 +236,25 @@ for released in "$ROOT"/tests/released/*/guard.tar.xz; do
     rm -rf "$DATA" "$CASE_DIR/mirror"
 done
 
+# The ages of held files and the running time are read, and so are a mirror's checksums and settings.
+for released in "$ROOT"/tests/released/*/alarms.tar.xz; do
+    echo "== $released"
+    tar -C "$CASE_DIR" --xattrs -xf "$released"
+    DATA=$CASE_DIR/alarms
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    equal "held files and alarms" "$(vs trash ls --json --mount "$MNT" | jq -c '.trash | [.held_files, .alarm_files]')" '[2,1]'
+    equal "hours of running time" "$(vattr "$MNT" mirrors | jq '.running_s / 3600 | floor')" 100
+    vs_umount
+    rm -rf "$DATA"
+    vs_mount
+    equal "verified copies" "$(vs mirror --restore --json "$CASE_DIR/mirror" "$MNT" | jq .verified)" 3
+    vs trash policy "$MNT/Archive" | finds hold
+    vs mirror "$MNT" "$CASE_DIR/mirror" >"$CASE_DIR/said"
+    vs_umount
+    rm -rf "$DATA" "$CASE_DIR/mirror"
+done
+
 # ACLs are kept, and inherited.
 for released in "$ROOT"/tests/released/*/acls.tar.xz; do
     echo "== $released"

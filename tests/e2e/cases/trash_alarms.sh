@@ -135,9 +135,8 @@ for days in 10 34 400 10; do
     with_clock mirror 0 .expired_runs 0 "$MNT" "$usb"
     equal "the trash after $days days" "$(trashed)" deleted:upgraded.mkv
 done
-has_expired() {
+hours=$((hours + 240)) deadline=$((SECONDS + PATIENCE_S))
+while [ -n "$(trashed)" ]; do
+    [ $SECONDS -lt $deadline ] || fail "the trash does not expire"
     run_days 1
-    [ -z "$(trashed)" ]
-}
-hours=$((hours + 240))
-await "$PATIENCE_S" has_expired
+done

@@ -8,4 +8,4 @@
 [ -z "${RELEASE:-}" ] || use_release "$RELEASE"
 first=$RANDOM
 read -ra options <<<"${OPTIONS:-} ${SEEDS:-$(seq -s ' ' $first $((first + 3)))}"
-year_test "$OLD" --jobs $((2 * $(nproc))) "${options[@]}"
+year_test "$OLD" --days "${DAYS:-365}" --jobs $((2 * $(nproc))) "${options[@]}"
