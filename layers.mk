@@ -181,6 +181,9 @@ ROOMS += common/crypt
 # Text for people: character sets, and the folding and order of names
 ROOMS += common/text
 
+# Measuring ages under a wall clock that may be wrong
+ROOMS += common/expiry
+
 # Operating system wrappers: threads, files, services and logs
 ROOMS += common/os
 

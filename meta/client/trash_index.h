@@ -10,8 +10,8 @@
 #ifndef VS_META_CLIENT_TRASH_INDEX_H
 #define VS_META_CLIENT_TRASH_INDEX_H
 
+#include "meta/client/trash_event.h"
 #include "meta/client/trash_read.h"
-#include "meta/model/trash_event.h"
 
 #define TRASH_INDEX_EVENTS_MAX (4u << 20)
 

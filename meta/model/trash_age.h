@@ -8,7 +8,7 @@
 #ifndef VS_META_MODEL_TRASH_AGE_H
 #define VS_META_MODEL_TRASH_AGE_H
 
-#include "common/base/clock_witness.h"
+#include "common/expiry/clock_witness.h"
 #include "meta/model/trash.h"
 
 #define TRASH_AGE_FORMAT        10

@@ -12,7 +12,7 @@
 #ifndef VS_META_MODEL_TRASH_GUARD_H
 #define VS_META_MODEL_TRASH_GUARD_H
 
-#include "common/base/clock_gap.h"
+#include "common/expiry/clock_gap.h"
 #include "meta/model/trash.h"
 
 #define TRASH_GUARD_FORMAT   9

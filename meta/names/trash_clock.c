@@ -1,7 +1,7 @@
 /* Decides when a record of the trash has expired, also under a wrong clock.
  *
- * A clock that has jumped ahead expires nothing (common/base/clock_witness.h). When it returns, the
- * records that it has dated get the last right time, and their full retention. While a clock is
+ * A clock that has jumped ahead expires nothing (common/expiry/clock_witness.h). When it returns,
+ * the records that it has dated get the last right time, and their full retention. While a clock is
  * behind, new records get the newest time of the log. */
 #include "meta/names/trash.h"
 

@@ -12,7 +12,8 @@ FFMPEG = ('ffmpeg', '-nostdin', '-v', 'error', '-y')
 
 
 def some_video(home, *folders):
-    return home.dice.pick(path for folder in folders for path in files_below(folder, '.mkv') if path not in home.damaged)
+    return home.dice.pick(path for folder in folders for path in files_below(folder, '.mkv')
+                          if path not in home.damaged)
 
 
 # ---- cards and phones ----
@@ -88,7 +89,7 @@ def record_frames(home):
 
 
 def record_ring(home):
-    """The recorder is stopped within a segment. Its first round takes time; ffmpeg hurries through the next."""
+    """The recorder is stopped within a segment. Only its first round takes time."""
     for number in range(RING_SEGMENTS):
         home.write(f'{DASHCAM}/ring{number}.mkv', home.video())
     home.pass_hours(0.1)
@@ -174,7 +175,8 @@ def back_up_with_rsync(home):
 
 
 def back_up_with_restic(home):
-    restic = ('restic', '--quiet', '--no-cache', '--repo', BACKUPS + '/restic', '--password-file', OUTSIDE + '/password')
+    restic = ('restic', '--quiet', '--no-cache', '--repo', BACKUPS + '/restic',
+              '--password-file', OUTSIDE + '/password')
     if not os.path.exists(BACKUPS + '/restic'):
         home.write(OUTSIDE + '/password', b'correct horse')
         home.must(*restic, 'init')

@@ -41,7 +41,7 @@ def broken_transcoder(home, lost):
 
 
 def slow_corruption(home, lost):
-    """A faulty client zeroes the start of a video each day, and nobody reads the alert for longer than the retention."""
+    """A faulty client zeroes the start of a video each day. The owner ignores that beyond the retention."""
     for _ in range(CORRUPTION_DAYS):
         path = home.dice.pick(path for path in files_below(FAMILY, '.mkv') if path not in lost)
         lost[path] = read(path)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The year test: a household and a small studio use a library without a mistake, and must hear nothing of it.
 
-`status` is never worse than ok except for space, no alert is sent, and every mirror run exits with 0. Each seed also has
+`status` is never worse than ok except for space, no alert is sent, and every mirror run exits with 0. Each seed has
 one disaster, which must raise an alert within a day, and whose printed remedy must bring everything back.
 
 Needs root, and tests/system and tests/conservation in PYTHONPATH. See docs/TESTING.md.
@@ -105,7 +105,8 @@ def main():
         shared_files = {sandbox.PROGRAMS: settings.programs, sandbox.PRELOAD: work + '/clock.so'}
         for seed, record, seconds in run_seeds(settings, root, shared_files):
             records.append(record)
-            print(f'seed {seed}, {seconds:.0f} s: {len(record.false_alarms)} false alarms, {len(record.alerts)} alerts, '
+            print(f'seed {seed}, {seconds:.0f} s: {len(record.false_alarms)} false alarms, '
+                  f'{len(record.alerts)} alerts, '
                   f'{len(record.failed_mirror_runs)} failed mirror runs, {len(record.listed_alarms)} listed alarms; '
                   f'{record.disaster}')
             for failure in failures_of(record)[:5]:

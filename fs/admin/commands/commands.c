@@ -97,7 +97,8 @@ const struct cli_command cli_commands[] = {
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. DEST must be empty at first. Nothing is deleted or replaced after an "
-      "error, nor while an alarm concerns it. A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
+      "error, nor while an alarm concerns it. "
+      "A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "
       "damaged copies, and otherwise 1.",
       "vstackfs mirror /mnt/videos /mnt/usb\n"

@@ -6,8 +6,8 @@
 #define VS_FS_ADMIN_COPY_MIRROR_MARK_H
 
 #include "common/base/buf.h"
-#include "common/base/clock_gap.h"
-#include "common/base/clock_witness.h"
+#include "common/expiry/clock_gap.h"
+#include "common/expiry/clock_witness.h"
 #include "fs/mount/report/mirrors.h"
 #include <stdbool.h>
 

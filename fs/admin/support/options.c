@@ -72,7 +72,8 @@ static const struct conf_option options[] = {
     { "--chunks", conf_switch, AT(chunks), "Also list the nodes of each chunk (not with --json)." },
     { "--once", conf_switch, AT(once), "Print the report once and exit." },
     { "--verify", conf_switch, AT(verify),
-      "Compare every file with its copy, and replace damaged copies. With DEST alone, check the copies by their checksums.", .command = "mirror" },
+      "Compare every file with its copy, and replace damaged copies. With DEST alone, "
+      "check the copies by their checksums.", .command = "mirror" },
     { "--bwlimit SIZE", conf_size, AT(bwlimit), "Copy at most SIZE bytes per second.", .min = 1024,
       UINT64_C(1) << 40 },
     { "--keep TIME", conf_text, AT(keep),
@@ -85,7 +86,8 @@ static const struct conf_option options[] = {
       "Continue a copy that was made from another source, or before SOURCE was restored. Files "
       "that SOURCE lacks stay." },
     { "--restore", conf_switch, AT(restore),
-      "With the operands DEST LIBRARY: repair damaged files, and copy back missing files and the settings. It only reads DEST." },
+      "With the operands DEST LIBRARY: repair damaged files, and copy back missing files "
+      "and the settings. It only reads DEST." },
     { "--damaged", conf_switch, AT(only_damaged),
       "With --restore: only repair the files that cannot be read.", .command = "mirror" },
     { "--yes", conf_switch, AT(yes),

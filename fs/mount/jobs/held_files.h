@@ -11,7 +11,7 @@
 
 #include "common/base/cleanup.h"
 #include "fs/mount/jobs/fingerprint.h"
-#include "meta/model/trash_alarm.h"
+#include "meta/report/trash_alarm.h"
 
 struct file_version {
     uint64_t ino, version; /* `ino` 0: none */

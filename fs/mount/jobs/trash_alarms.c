@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define SLOW_NS           (500 * VS_NS_PER_MS)
-#define SLOWEST_NS        (30 * VS_NS_PER_S) /* so that a result is never reused for more than minutes */
+#define SLOWEST_NS        (30 * VS_NS_PER_S) /* No result is reused for more than minutes. */
 #define REUSE_TIMES       20
 #define CONSENT_FILES_MAX 20000 /* A release compares each held file with all others. */
 

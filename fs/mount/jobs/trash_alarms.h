@@ -1,4 +1,4 @@
-/* trash_alarms: computes the alarm of the trash (meta/model/trash_alarm.h) from the present state
+/* trash_alarms: computes the alarm of the trash (meta/report/trash_alarm.h) from the present state
  * of the library, so that it ends by itself when its cause is gone.
  *
  * Errors are those of the metadata, and -ENOMEM. Threads: any that may block. */
@@ -6,7 +6,7 @@
 #define VS_FS_MOUNT_JOBS_TRASH_ALARMS_H
 
 #include "fs/mount/inode/vsfs.h"
-#include "meta/model/trash_alarm.h"
+#include "meta/report/trash_alarm.h"
 
 enum trash_alarms_age {
     TRASH_ALARMS_FRESH,

@@ -1,5 +1,5 @@
 /* trash_expiry: sends the entries that expire the trash. They also report the library's running
- * time, without which nothing expires (common/base/clock_witness.h).
+ * time, without which nothing expires (common/expiry/clock_witness.h).
  *
  * An entry wakes the disks, so an idle library gets one only if something is due. Failure: running
  * time that is not reported counts as a pause, and the trash keeps longer.

@@ -13,7 +13,7 @@
 #ifndef VS_FS_MOUNT_PAST_PAST_H
 #define VS_FS_MOUNT_PAST_PAST_H
 
-#include "meta/model/trash_event.h"
+#include "meta/client/trash_event.h"
 
 /* ---- names ---- */
 

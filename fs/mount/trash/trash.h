@@ -13,7 +13,7 @@
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/trash/request.h"
 #include "meta/client/trash_index.h"
-#include "meta/model/trash_alarm.h"
+#include "meta/report/trash_alarm.h"
 
 struct trash_caller {
     uint32_t uid, gid;

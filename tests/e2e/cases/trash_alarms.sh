@@ -4,6 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 . "$(dirname "$0")/../mirror_lib.sh"
+. "$(dirname "$0")/../small_disk_lib.sh"
 
 alarms() {
     trash ls --json | jq -r '[.entries[] | select(.alarm).path] | unique | join(" ")'
@@ -140,3 +141,15 @@ while [ -n "$(trashed)" ]; do
     [ $SECONDS -lt $deadline ] || fail "the trash does not expire"
     run_days 1
 done
+
+# ---- silent holds do not pile up unseen ----
+
+vs_umount
+small_disk "$CASE_DIR/small" 128M
+at_exit() { unmount_small_disks "$CASE_DIR/small"; }
+DATA=$CASE_DIR/small-data
+vs_mount --disk "$CASE_DIR/small"
+trash policy "$MNT" hold >/dev/null
+make_bytes "$MNT/draft" $(($(vs_status .space.room_bytes) / 4))
+rm "$MNT/draft"
+cured_at_once held_space release

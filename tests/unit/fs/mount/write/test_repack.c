@@ -51,7 +51,7 @@ static int repack_with(struct rig *r, int (*progress)(struct repack *, uint64_t)
 {
     struct inode *i = rig_find(r, NS_INO_ROOT, NAME);
     const uint64_t version = rig_stored_attr(r, NS_INO_ROOT, NAME).version;
-    const int result = repack_run(&r->fs, i, version, &(struct repack){ progress });
+    const int result = repack_run(&r->fs, i, version, &(struct repack){ .progress = progress });
 
     rig_put(r, i);
     return result;

@@ -8,8 +8,8 @@
  * late. Whenever the clock is behind a reading, the earlier time wins at once.
  *
  * Pure. */
-#ifndef VS_COMMON_BASE_CLOCK_WITNESS_H
-#define VS_COMMON_BASE_CLOCK_WITNESS_H
+#ifndef VS_COMMON_EXPIRY_CLOCK_WITNESS_H
+#define VS_COMMON_EXPIRY_CLOCK_WITNESS_H
 
 #include <stdbool.h>
 #include <stdint.h>

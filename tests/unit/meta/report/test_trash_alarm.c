@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "meta/model/trash_alarm.h"
+#include "meta/report/trash_alarm.h"
 
 #include <string.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 /* clock_witness: see the header. */
-#include "common/base/clock_witness.h"
+#include "common/expiry/clock_witness.h"
 #include "common/base/assert.h"
 
 static int64_t min_s(int64_t a, int64_t b)

@@ -2,8 +2,8 @@
  * rename is two events.
  *
  * Pure. */
-#ifndef VS_META_MODEL_TRASH_EVENT_H
-#define VS_META_MODEL_TRASH_EVENT_H
+#ifndef VS_META_CLIENT_TRASH_EVENT_H
+#define VS_META_CLIENT_TRASH_EVENT_H
 
 #include "meta/model/trash.h"
 

@@ -1,5 +1,5 @@
 /* trash_alarm: see the header. */
-#include "meta/model/trash_alarm.h"
+#include "meta/report/trash_alarm.h"
 #include "common/base/assert.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"

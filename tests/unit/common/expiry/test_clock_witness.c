@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "common/base/clock_witness.h"
+#include "common/expiry/clock_witness.h"
 
 #include <stdlib.h>
 

@@ -2,8 +2,8 @@
  * "What raises an alarm"). It decides nothing about what is kept.
  *
  * Pure. */
-#ifndef VS_META_MODEL_TRASH_ALARM_H
-#define VS_META_MODEL_TRASH_ALARM_H
+#ifndef VS_META_REPORT_TRASH_ALARM_H
+#define VS_META_REPORT_TRASH_ALARM_H
 
 #include "meta/model/trash_age.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "common/base/clock_gap.h"
+#include "common/expiry/clock_gap.h"
 
 #define DAY   INT64_C(86400)
 #define START INT64_C(1800000000)

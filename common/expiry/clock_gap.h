@@ -1,12 +1,13 @@
 /* clock_gap: recognises a wall clock that has jumped far ahead and returned, so that the times
  * which it has left behind can be corrected.
  *
- * In cluster format 9 it also guards the expiry, as common/base/clock_witness.h does later: a long
- * gap between two observations does not count towards any age until the retention has passed again.
+ * In cluster format 9 it also guards the expiry, as common/expiry/clock_witness.h does later: a
+ * long gap between two observations does not count towards any age until the retention has passed
+ * again.
  *
  * Times are seconds since 1970. Pure. */
-#ifndef VS_COMMON_BASE_CLOCK_GAP_H
-#define VS_COMMON_BASE_CLOCK_GAP_H
+#ifndef VS_COMMON_EXPIRY_CLOCK_GAP_H
+#define VS_COMMON_EXPIRY_CLOCK_GAP_H
 
 #include <stdint.h>
 
