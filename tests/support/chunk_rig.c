@@ -78,7 +78,8 @@ static void answer(struct chunk_rig *f, struct meta_req *r)
     case META_SCAN:
         answer_scan(f, r);
         break;
-    case META_GETXATTR: /* There are no sums. */
+    case META_LISTXATTR:
+    case META_GETXATTR: /* There are no sums, and no mirrors. */
         r->status = -ENOENT;
         break;
     case META_READDIR: /* files have no names here */

@@ -95,7 +95,8 @@ def record_ring(home):
     home.pass_hours(0.1)
     source = OUTSIDE + '/road.mkv'
     home.write(source, home.video())
-    home.must(*FFMPEG, '-stream_loop', '20', '-i', source, '-t', str(4 * home.dice.randrange(RING_SEGMENTS) + 2), '-c', 'copy',
+    seconds = 4 * home.dice.randrange(RING_SEGMENTS) + 2
+    home.must(*FFMPEG, '-stream_loop', '20', '-i', source, '-t', str(seconds), '-c', 'copy',
               '-f', 'segment', '-segment_time', '4', '-segment_wrap', str(RING_SEGMENTS), '-reset_timestamps', '1',
               DASHCAM + '/ring%d.mkv')
 

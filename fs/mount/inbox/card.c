@@ -535,7 +535,8 @@ int inbox_card_file_ready(struct vsfs *fs, const struct inbox_settle *s)
 static int64_t next_card_ns(const struct card *c, const struct ns_attr *file)
 {
     const int64_t batch_age_ns = vs_now_ns(c->fs->clock) - c->top.batch_ns;
-    const int64_t pause_ns = time_ns(vsfs_now(c->fs)) - batch_age_ns - VS_NS_PER_MS;
+    const int64_t pause_ns =
+        time_ns(vsfs_now(c->fs)) - batch_age_ns - INBOX_BATCH_GAP_S * VS_NS_PER_S / 2;
 
     return time_ns(file->ctime) < pause_ns ? pause_ns : 0;
 }

@@ -152,4 +152,4 @@ vs_mount --disk "$CASE_DIR/small"
 trash policy "$MNT" hold >/dev/null
 make_bytes "$MNT/draft" $(($(vs_status .space.room_bytes) / 4))
 rm "$MNT/draft"
-cured_at_once held_space release
+cured_at_once held_space 'trash release'
