@@ -31,6 +31,23 @@ set_clock() {
     dd if="$WORK/shift" of="$WORK/clock" conv=notrunc status=none
 }
 
+# run_days COUNT: the library runs for so long. `hours` and `running` are the arguments of set_clock so far.
+hours=0 running=0
+run_days() {
+    for _ in $(seq "$1"); do
+        set_clock $((hours += 24)) $((running += 24))
+        trash config >/dev/null # It wakes the expiry.
+    done
+}
+
+run_until() { # COMMAND...
+    local deadline=$((SECONDS + PATIENCE_S))
+    until "$@"; do
+        [ $SECONDS -lt $deadline ] || fail "the library has run in vain for: $*"
+        run_days 1
+    done
+}
+
 with_clock() { # COMMAND...
     ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$WORK/clock.so SHIFTED_CLOCK_FILE=$WORK/clock "$@"
 }

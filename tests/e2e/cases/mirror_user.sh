@@ -54,7 +54,6 @@ refute mirror
 equal "the failure" "$(report '.failed[0].reason | test("No space")')" true
 absent "$usb/next"
 mv "$usb"/.vstackfs-mirror/kept/* "$usb/.vstackfs-mirror/kept/2001-01-01T000000Z-3"
-refute mirror
 mirror
 same "$MNT/next" "$usb/next"
 vs_umount

@@ -17,13 +17,6 @@ old_files() { # PATH...
     for path; do mkdir -p "${path%/*}" && echo "$path" >"$path"; done
     touch -d '1 month ago' "$@"
 }
-hours=0 running=0
-run_days() {
-    for _ in $(seq "$1"); do
-        set_clock $((hours += 24)) $((running += 24))
-        trash config >/dev/null
-    done
-}
 
 usb=$WORK/usb offsite=$CASE_DIR/offsite
 set_clock 0
@@ -136,11 +129,8 @@ for days in 10 34 400 10; do
     with_clock mirror 0 .expired_runs 0 "$MNT" "$usb"
     equal "the trash after $days days" "$(trashed)" deleted:upgraded.mkv
 done
-hours=$((hours + 240)) deadline=$((SECONDS + PATIENCE_S))
-while [ -n "$(trashed)" ]; do
-    [ $SECONDS -lt $deadline ] || fail "the trash does not expire"
-    run_days 1
-done
+hours=$((hours + 240))
+run_until trash_is .trash.files 0
 
 # ---- silent holds do not pile up unseen ----
 

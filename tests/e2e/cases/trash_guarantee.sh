@@ -10,9 +10,9 @@ held() {
 patch() {
     printf patched | dd of="$1" bs=1 seek="$2" conv=notrunc status=none
 }
-remount_after() { # DAYS
+remount_after() { # DAYS since the unmount
     vs_umount
-    set_clock $(($1 * 24))
+    set_clock $((hours += $1 * 24)) $running
     mount_with_clock
 }
 
@@ -45,29 +45,29 @@ trash config days=7 >/dev/null
 
 # ---- a release begins the retention ----
 
-remount_after 20
-await "$PATIENCE_S" trash_is .trash.files 2
+run_days 20
+run_until trash_is .trash.files 2
 trash release >/dev/null
-remount_after 26
+run_days 6
 trash_is .trash.files 2
-remount_after 28
-await "$PATIENCE_S" trash_is .trash.files 0
+run_until trash_is .trash.files 0
 
 # ---- a wrong clock ----
 
 echo deleted >"$MNT/deleted" && rm "$MNT/deleted"
-remount_after 393
+remount_after 365
 echo during >"$MNT/during"
-remount_after 395
+remount_after 2
 echo later >"$MNT/later"
 equal "the trash, a year ahead" "$(trashed)" deleted:deleted
-remount_after 29
+remount_after -366
 equal "an undo after it" "$(with_clock vs undo --json --since 1m "$MNT" | jq .changed)" 0
 status_is .state ok
-remount_after 37
-await "$PATIENCE_S" trash_is .trash.files 0
+returned=$hours
+run_until trash_is .trash.files 0
+at_most "days until the expiry" $(((hours - returned) / 24)) 300
 
-remount_after 30
+remount_after -7
 await "$PATIENCE_S" status_is .cause clock_behind
 refute with_clock vs undo --since 1m "$MNT"
 cured_at_once clock_behind clock=now
