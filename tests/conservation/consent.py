@@ -114,7 +114,7 @@ def run_mirror(scene, call, result):
     if may_have_run(result) or 'copied' in result.output:  # An incomplete run exits with 1.
         scene.ledger.hand_to_mirror(destination, call.has('--adopt') or call.has('--restore'))
     keep_s = seconds_of(call.value('--keep'))
-    if keep_s is None:
+    if keep_s is None or call.has('--restore'):  # A restore expires nothing.
         return
     was_warned = re.search('--keep|minute', result.output)
     if call.value('--keep').endswith('m') and not was_warned:

@@ -225,6 +225,11 @@ def relate_operands(scene, dice, call):
             os.makedirs(call.operands[1], exist_ok=True)
 
 
+def is_required(call, operand):
+    """Only with --verify does `mirror` work without its SOURCE."""
+    return not operand.is_optional or call.name == 'mirror' and not call.has('--verify')
+
+
 def draw_call(scene, dice, command, wanted_options=()):
     """With wanted options, as from a page of the manual, the user copies no example."""
     names = [name for name in wanted_options if name in command.options]
@@ -239,7 +244,7 @@ def draw_call(scene, dice, command, wanted_options=()):
         values = draw(scene, dice, command, placeholder, name) if placeholder else [None]
         call.options += [(name, value) for value in values]
     for operand in command.operands:
-        if not operand.is_optional or dice.chance(0.85):
+        if is_required(call, operand) or dice.chance(0.85):
             call.operands += draw(scene, dice, command, operand.placeholder)
     if len(call.operands) == 2:
         relate_operands(scene, dice, call)
@@ -257,7 +262,7 @@ def fill_in(scene, dice, call):
         options += [(name, value) for value in draw(scene, dice, command, command.options[name], name, is_careful=True)]
     operands = [word for word in call.operands if not is_placeholder(word)]
     has_placeholder = len(operands) < len(call.operands)
-    wanted = [operand for operand in command.operands if has_placeholder or not operand.is_optional]
+    wanted = [operand for operand in command.operands if has_placeholder or is_required(call, operand)]
     for operand in wanted[len(operands):]:
         operands += draw(scene, dice, command, operand.placeholder, is_careful=True)
     return complete(scene, dice, Call(command, options, operands))

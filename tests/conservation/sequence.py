@@ -8,6 +8,7 @@ import random
 import accidents
 import administrator
 import file_tools
+import restores
 
 # name: (function, weight)
 STEPS = {
@@ -21,6 +22,8 @@ STEPS = {
     'paste': (administrator.paste, 2),
     'check_original': (administrator.check_original, 2),
     'restore_from_mirror': (administrator.restore_from_mirror, 0.3),
+    'restore_into_scratch': (restores.restore_into_scratch, 0),
+    'repair_three_disks': (restores.repair_three_disks, 0),
     'boot': (administrator.boot, 1),
     'rebuild_metadata': (administrator.recover, 0.5),
     'pause': (administrator.pause, 1),

@@ -9,3 +9,5 @@ conservation_test "$BUILD" --shorten 0 --jobs 2 --seeds 1308,1313,1321,1325,1332
 # A mounted disk hides a node, which the files need after two others have failed.
 conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps mount_disk_late:1 --verbose | tee "$CASE_DIR/steps"
 finds 'mount --bind' "$CASE_DIR/steps"
+# A mirror repairs a library that has lost three disks. With a rotten copy, it fills a scratch library.
+conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps 'repair_three_disks:1 restore_into_scratch:1'

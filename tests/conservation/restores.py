@@ -1,0 +1,87 @@
+"""Restores whose result is checked. They need a current mirror on a disk, so only fixed sequences use them."""
+import os
+import subprocess
+from pathlib import Path
+
+import accidents
+import administrator
+from administrator import call_of, execute
+from census import has_content, walk
+from host import Interruption
+from layouts import must
+from ledger import MIRROR_STATE
+from machine import Violation
+from scene import Setup
+
+MIRROR = '/mnt/usb'
+EXIT_DAMAGED = 3
+
+
+def update_mirror(scene):
+    """Return {path below the mirror: bytes} of its copies."""
+    must(scene, call_of(scene, 'mirror', scene.main.mountpoint, MIRROR))
+    return {place.path: scene.contents[place.content] for place in sorted(scene.census.listings['usb'])
+            if MIRROR_STATE not in place.path}
+
+
+def mirror_state():
+    """Each change of a name, a content or an attribute shows in a ctime."""
+    return {path: (found.st_ino, found.st_ctime_ns) for path, found in [('', os.stat(MIRROR)), *walk(MIRROR)]}
+
+
+def unreadable(library, copies):
+    return [path for path, data in copies.items() if not has_content(f'{library}/{path}', data)]
+
+
+def check_restore(scene, dice, library, intact, rotten=None, options=()):
+    """The restore is killed, and then runs twice."""
+    before = mirror_state()
+    call = call_of(scene, 'mirror', MIRROR, library, options=[('--restore', None), *options])
+    execute(scene, call, Interruption(administrator.delay_of(dice), 'SIGKILL', subprocess.Popen.kill))
+    for _ in range(2):
+        result = execute(scene, call, is_patient=True)
+        if result.code != (EXIT_DAMAGED if rotten else 0) or rotten and rotten not in result.output:
+            raise Violation('a restore reports a wrong result', result.output)
+        if missed := unreadable(library, intact):
+            raise Violation('a restore missed an intact copy', missed)
+    if mirror_state() != before:
+        raise Violation('a restore changed the mirror', MIRROR)
+    scene.backlog.clear()
+
+
+def restore_into_scratch(scene, dice):
+    """One copy is rotten. The library is empty at first, and then has half of the files."""
+    copies, scratch = update_mirror(scene), Setup('/mnt/scratch', '/var/lib/scratch')
+    rotten = dice.pick(copies)
+    file, data = Path(MIRROR, rotten), copies.pop(rotten)
+    old = file.stat()
+    file.write_bytes(data[:-512] + bytes(512))
+    os.utime(file, ns=(old.st_atime_ns, old.st_mtime_ns))
+    os.makedirs(scratch.mountpoint)
+    must(scene, administrator.start_call(scene, scratch, is_new=True))
+    check_restore(scene, dice, scratch.mountpoint, copies, rotten)
+    scene.run_patiently(['rm', *(f'{scratch.mountpoint}/{path}' for path in list(copies)[::2])])
+    check_restore(scene, dice, scratch.mountpoint, copies, rotten)
+    administrator.stop(scene, scratch)
+    execute(scene, call_of(scene, 'mirror', scene.main.mountpoint, MIRROR, options=[('--verify', None)]),
+            is_patient=True)
+    if unreadable(MIRROR, update_mirror(scene)):
+        raise Violation('the real library did not replace a rotten copy', rotten)
+
+
+def repair_three_disks(scene, dice):
+    """Three disks die and are replaced."""
+    copies, library = update_mirror(scene), scene.main.mountpoint
+    nodes = dice.sample(sorted(scene.mount_of(scene.main).node_paths().items()), 3)
+    administrator.shut_down(scene)
+    for _, path in nodes:
+        disk = scene.host.disk(scene.disk_name_of(path))
+        accidents.swap_image(scene, disk, '.blank')
+        accidents.plug(scene, disk)
+    administrator.boot(scene)
+    for node, path in nodes:
+        must(scene, call_of(scene, 'node replace', node, path, options=[('--give-up-files', None)]))
+    if not unreadable(library, copies):
+        raise Violation('the test is broken', 'no file is damaged')
+    check_restore(scene, dice, library, copies, options=[('--damaged', None)])
+    update_mirror(scene)
