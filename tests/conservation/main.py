@@ -216,6 +216,7 @@ def parse_arguments():
     add = parser.add_argument
     add('programs', type=os.path.realpath, help='the directory of vstackfs and the daemons')
     add('video', help='a small Matroska video')
+    add('--old-programs', type=os.path.realpath, help='an earlier release, for the step restore_old_mirror')
     add('--seeds', type=lambda text: [int(word) for word in words(text)], default=[], help='run these seeds')
     add('--seconds', type=float, default=0, help='run new seeds for this long')
     add('--first-seed', type=int, default=random.randrange(10 ** 9), help='the first of the new seeds')
@@ -251,6 +252,8 @@ def main():
                         SYSTEM + '/shifted_clock.c', SYSTEM + '/short_waits.c'], check=True)
         settings.shared_files = {sandbox.PROGRAMS: settings.programs, sandbox.PRELOAD: library.name,
                                  sandbox.S3_SERVER: bucket.SERVER}
+        if settings.old_programs:
+            settings.shared_files[sandbox.OLD_PROGRAMS] = settings.old_programs
         with contextlib.closing(run_seeds(settings)) as results:
             for job, outcome in results:
                 count += 1

@@ -11,6 +11,7 @@ from host import Interruption
 from layouts import must
 from ledger import MIRROR_STATE
 from machine import Violation
+from sandbox import OLD_PROGRAMS
 from scene import Setup
 
 MIRROR = '/mnt/usb'
@@ -24,19 +25,19 @@ def update_mirror(scene):
             if MIRROR_STATE not in place.path}
 
 
-def mirror_state():
+def mirror_state(mirror):
     """Each change of a name, a content or an attribute shows in a ctime."""
-    return {path: (found.st_ino, found.st_ctime_ns) for path, found in [('', os.stat(MIRROR)), *walk(MIRROR)]}
+    return {path: (found.st_ino, found.st_ctime_ns) for path, found in [('', os.stat(mirror)), *walk(mirror)]}
 
 
 def unreadable(library, copies):
     return [path for path, data in copies.items() if not has_content(f'{library}/{path}', data)]
 
 
-def check_restore(scene, dice, library, intact, rotten=None, options=()):
+def check_restore(scene, dice, library, intact, rotten=None, options=(), mirror=MIRROR):
     """The restore is killed, and then runs twice."""
-    before = mirror_state()
-    call = call_of(scene, 'mirror', MIRROR, library, options=[('--restore', None), *options])
+    before = mirror_state(mirror)
+    call = call_of(scene, 'mirror', mirror, library, options=[('--restore', None), *options])
     execute(scene, call, Interruption(administrator.delay_of(dice), 'SIGKILL', subprocess.Popen.kill))
     for _ in range(2):
         result = execute(scene, call, is_patient=True)
@@ -44,8 +45,8 @@ def check_restore(scene, dice, library, intact, rotten=None, options=()):
             raise Violation('a restore reports a wrong result', result.output)
         if missed := unreadable(library, intact):
             raise Violation('a restore missed an intact copy', missed)
-    if mirror_state() != before:
-        raise Violation('a restore changed the mirror', MIRROR)
+    if mirror_state(mirror) != before:
+        raise Violation('a restore changed the mirror', mirror)
     scene.backlog.clear()
 
 
@@ -85,3 +86,25 @@ def repair_three_disks(scene, dice):
         raise Violation('the test is broken', 'no file is damaged')
     check_restore(scene, dice, library, copies, options=[('--damaged', None)])
     update_mirror(scene)
+
+
+def restore_old_mirror(scene, dice):
+    """An earlier release has mirrored another library, and has kept a deleted file for 60 of 365 days."""
+    def run_old(*words):
+        result = scene.run_patiently([OLD_PROGRAMS + '/vstackfs', *words])
+        if result.code != 0:
+            raise Violation('the earlier release fails', result.output)
+
+    library, mirror = '/mnt/old', MIRROR + '-old'
+    copies = {f'old{number}.bin': scene.new_content(dice) for number in range(4)}
+    os.mkdir(library)
+    scene.host.add_disk(os.path.basename(mirror))
+    run_old('--data', '/var/lib/old', library)
+    for path, data in copies.items():
+        Path(library, path).write_bytes(data)
+    run_old('mirror', '--keep', '365d', library, mirror)
+    Path(library, copies.popitem()[0]).unlink()
+    run_old('mirror', '--keep', '365d', library, mirror)
+    run_old('umount', library)
+    administrator.pass_days(scene, 60)
+    check_restore(scene, dice, scene.main.mountpoint, copies, mirror=mirror)

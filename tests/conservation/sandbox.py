@@ -30,6 +30,7 @@ PR_SET_PDEATHSIG = 1
 LOOP_MAJOR, LOOP_DEVICES = 7, 512
 
 PROGRAMS, S3_SERVER, PRELOAD = '/opt/vstack', '/opt/s3_server.py', '/opt/clock.so'
+OLD_PROGRAMS = '/opt/vstack-old'
 PRIVATE = '/run/test'  # disk images, the clock and the bucket
 KEYS = '/run/keys'
 WORLD = ('/mnt', '/var', '/etc/vstack')  # where the administrator works
