@@ -7,6 +7,7 @@ import random
 
 import acl_operations as acls
 import copy_operations as copies
+import damage_operations as damage
 import disk_operations as disks
 import file_operations as files
 import mirror_operations as mirrors
@@ -44,6 +45,8 @@ TABLE = [
     (mirrors.change_mirror, 'mirrors', 3),
     (mirrors.restore_mirror, 'mirrors', 2),
     (mirrors.restore_second_library, 'mirrors', 1),
+    (damage.repair_from_mirror, 'mirrors', 0),
+    (damage.undo_damaged, 'holds', 0),
     (acls.chmod, 'acls', 3),
     (acls.set_access_acl, 'acls', 6),
     (acls.set_default_acl, 'acls', 5),

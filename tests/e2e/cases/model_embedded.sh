@@ -20,3 +20,5 @@ model_test --modes embedded --shorten 0 --groups recovery --seeds 50178
 model_test --modes embedded --shorten 0 --verbose --steps 'write:1 inbox_copy:2 inbox_publish:1 write:3 file_away:1 write:2
     inbox_copy:2 inbox_publish:1 undo:38' | tee "$CASE_DIR/steps"
 finds 'to resolve the conflict' "$CASE_DIR/steps"
+# A repair from a mirror, and undo --damaged
+model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 link:1 repair_from_mirror:1 undo_damaged:1'
