@@ -322,6 +322,14 @@ static bool is_first_damage(const struct vs_json *entries, const struct vs_json 
     return true;
 }
 
+static bool is_in_library(const char *mount, const char *path)
+{
+    VS_AUTO_FD int root = open(mount, O_PATH | O_CLOEXEC);
+    struct stat st;
+
+    return root >= 0 && fstatat(root, path, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) == 0;
+}
+
 /* Each file returns to just before its own damage, so that the work of the weeks between stays. */
 static int undo_damaged(const struct cli_args *a, struct trash_request q)
 {
@@ -338,6 +346,8 @@ static int undo_damaged(const struct cli_args *a, struct trash_request q)
     q.verb = TRASH_UNDO_DAMAGE;
     q.is_dry_run = a->dry_run;
     entries = vs_json_get(listing, "entries");
+    if (vs_json_count(entries) == 0 && !is_in_library(mount, list.path))
+        return cli_fail("%s: not in the library or in its trash", a->rest[0]);
     for (const struct vs_json *e = vs_json_first(entries); e != NULL; e = vs_json_next(e)) {
         struct vs_json *j = NULL;
 

@@ -196,6 +196,21 @@ static void expect_planned_losses(struct plan *p)
     }
 }
 
+/* PATH and TIME name one version in `trash ls`. A held one outlives the records around it, and does
+ * not need them. */
+static bool reverts_named_version(const struct plan *p)
+{
+    for (size_t n = 0; n < p->list.count; n++) {
+        const struct action *a = &p->list.v[n];
+        const bool is_operand = p->path_len > 0 && a->to.path_len == p->path_len &&
+                                memcmp(a->to.path, p->q->path, p->path_len) == 0;
+
+        if (a->kind == ACTION_REVERT && is_operand && a->record->time.s == p->q->since_s)
+            return true;
+    }
+    return false;
+}
+
 static int run_undo(struct plan *p, struct vs_json *response, char *why)
 {
     const struct ns_time now = vsfs_now(p->fs);
@@ -222,7 +237,7 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
     actions_json(p, response);
     snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
     vs_json_set_text(response, "began", began);
-    if (plan_lacks_history(p))
+    if (plan_lacks_history(p) && !reverts_named_version(p))
         vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
     return 0;
 }

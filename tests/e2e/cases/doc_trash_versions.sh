@@ -78,9 +78,9 @@ snapshot_has family/old/edited.mkv 0 large
 cp first "$MNT/expires"
 rm "$MNT/expires"
 vs_umount
-set_clock $((20 * 24))
+set_clock $((hours = 20 * 24))
 mount_with_clock
-await "$PATIENCE_S" trash_is '[.entries[] | select(.path == "expires")] | length' 0
+run_until trash_is '[.entries[] | select(.path == "expires")] | length' 0
 restore_versions family/old
 
 # ---- after `trash empty` ----
