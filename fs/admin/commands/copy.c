@@ -177,7 +177,7 @@ static void print_text(const struct command *m, bool is_complete)
            (uint64_t)c->copied, c->files, lines_size(c->written_bytes, cells[0]),
            (uint64_t)c->identical, (uint64_t)c->deleted);
     if (c->is_restore)
-        printf("%" PRIu64 " of %" PRIu64 " files match the mirror's checksums\n",
+        printf("%" PRIu64 " of %" PRIu64 " files had a checksum and were verified\n",
                (uint64_t)c->verified, c->files);
     fflush(stdout);
     if (!is_complete)
