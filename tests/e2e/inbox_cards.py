@@ -78,7 +78,8 @@ class Round:
         self.wait_for(lambda: self.is_drained() and self.is_right())
 
     def is_drained(self):
-        return not any(files for _, _, files in os.walk(self.mounts[0] / "inbox" / self.name))
+        """A mount may see the files of another one late."""
+        return not any(files for mount in self.mounts for _, _, files in os.walk(mount / "inbox" / self.name))
 
     def wait_for(self, condition):
         deadline = time.monotonic() + HANG_S

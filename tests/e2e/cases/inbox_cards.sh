@@ -7,7 +7,7 @@ OTHER=$CASE_DIR/other
 cards() { python3 "$ROOT/tests/e2e/inbox_cards.py" "$1" "$WORK" "${SEED:-1}" "${ROUNDS:-10}" "$MNT" "$OTHER"; }
 
 cl_up --metas 1
-cl_mount "$OTHER" -o lease=3
+cl_mount "$OTHER"
 cards begin
 pid=$(cl_mount_pid "$OTHER")
 kill -KILL "$pid"
