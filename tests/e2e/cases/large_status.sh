@@ -36,5 +36,6 @@ start
 await "$PATIENCE_S" holds '.state == "lost" and .lost_files_complete'
 holds '.lost_files_count == (.chunks_lost / 100 | floor) and (.lost_files[0] | test("^folder.*mkv$"))' ||
     fail "lost files: $(vs_status .)"
-at_least "surveys with lost chunks" "$(surveys)" 1
+# If the repair's own pass provides the survey, only its beginning is logged.
+grep -qE 'chunks were checked|checking the fragments of all chunks' "$CASE_DIR/vstackfs.err" || fail "no survey with lost chunks"
 vs_umount
