@@ -127,7 +127,9 @@ class Year:
     def check_expiry(self):
         """Keeping everything would raise no alarm either."""
         entries = json.loads(self.home.must('vstackfs', 'trash', 'ls', '--json', activities.TV))['entries']
-        oldest_s = min((entry['time_s'] for entry in entries if 'hold' not in entry), default=self.home.host.now())
+        # During a hold, deleted directories stay listed, because the path of a held file may lead through them.
+        due = [entry for entry in entries if 'hold' not in entry and entry['type'] != 'directory']
+        oldest_s = min((entry['time_s'] for entry in due), default=self.home.host.now())
         if self.home.host.now() - oldest_s > KEPT_DAYS_MAX * DAY_S:
             raise Violation('the trash does not expire', entries)
         if self.home.settings.has_mirror and len(os.listdir(MIRROR + '/.vstackfs-mirror/kept')) > KEPT_DAYS_MAX:
