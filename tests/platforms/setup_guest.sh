@@ -21,7 +21,7 @@ is_documented() {
 }
 
 state_is() {
-    [ "$(vstackfs status --json | jq -r '"\(.state) \(.nodes | length) \(.tolerates.disks)"')" = "$1" ]
+    [ "$(vstackfs status --json | jq -r '"\(.state) \([.nodes[] | select(.state == "up")] | length) \(.tolerates.disks)"')" = "$1" ]
 }
 
 install_package() {
@@ -148,6 +148,7 @@ boot_5() {
     dialog 'see=nightly mirror' 'key=\n' see=alerts 'key=none\n' see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" \
         'see=Set this up?' 'key=y\n' -- setup
     grep 'vstackfs gc' /run/dialog
+    await state_is 'ok 5 2'
     share_has_video
     vstackfs gc --yes
     share 'put wedding.mkv second.mkv'
@@ -158,6 +159,7 @@ boot_5() {
     umount /mnt/mirror
     systemctl mask --runtime mnt-mirror.mount
     refute systemctl start vstack-mirror@main
+    vstackfs status || :
     [ "$(vstackfs status --json | jq -r .cause)" = mirror_failed ]
     systemctl unmask --runtime mnt-mirror.mount
     systemctl start vstack-mirror@main
