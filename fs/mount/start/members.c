@@ -98,6 +98,7 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
     int opened, r;
 
     *node = old != NULL ? *old : *node;
+    node->state = NS_NODE_IN; /* A drain ends with the old disk. */
     r = i < STORE_SET_MAX ? data_store_format(fs, node, c->place, why) : -ENOBUFS;
     if (r < 0)
         return r;
@@ -116,6 +117,8 @@ static int create(void *host, const struct node_change *c, const struct ns_node 
                           placement_domain(node->domain), store, opened < 0 ? why : "");
     else if (store != NULL && (r = store_set_replace(&fs->stores, i, store, c->place)) < 0)
         chunk_store_stop(store);
+    if (old != NULL && r == 0)
+        atomic_store(&fs->stores.entries[i].takes, STORE_TAKES_ALL);
     store_set_refresh(&fs->stores, STORES_WAIT_NS); /* A bucket has not answered yet. */
     data_dir_note_devices(fs);
     vs_info("node %s: created in %s, empty -> used from now on", node->name, c->place);
