@@ -52,7 +52,7 @@ static void mark_alarms(struct trash_held *const *held, size_t count, bool is_ma
         struct trash_held *h = held[goes_back ? count - 1 - n : n];
         const bool looks_like_damage = h->is_damaged || h->is_policy || is_mass;
 
-        if (h->fate == TRASH_FATE_LOST && looks_like_damage)
+        if (h->fate == TRASH_FATE_LOST && looks_like_damage && !h->is_superseded)
             nearest_loss = h;
         if (h == nearest_loss || is_same_event(h, nearest_loss, is_mass))
             h->is_alarm = true;

@@ -23,6 +23,7 @@ struct trash_held {
     char *path; /* that of the record, with a NUL; owned by the caller */
     enum trash_fate fate;
     bool is_damaged, is_mass, is_policy; /* the reasons for its hold */
+    bool is_superseded;                  /* It is lost only through a later record with an alarm. */
     bool is_alarm;                       /* the result */
 };
 

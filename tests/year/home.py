@@ -99,13 +99,15 @@ class Home:
         self.must('vstackfs', '--data', '/var/lib/vstack', *disks, '--alert-command', ALERT_COMMAND, LIBRARY)
 
     def await_descriptions(self):
-        fd = os.open(LIBRARY + '/.vstack/control', os.O_RDWR)
-        try:
-            with self.host.hurried(0.2):
-                os.write(fd, b'{"command":"wait-media"}')
-                assert json.loads(os.read(fd, 4096))['ok']
-        finally:
-            os.close(fd)
+        """The hurried clock also shortens the mount's own timeout, so the limit is kept here."""
+        deadline = time.monotonic() + self.settings.patience
+        while not (response := self.wait_media())['ok']:
+            assert time.monotonic() < deadline, response
+
+    def wait_media(self):
+        with open(LIBRARY + '/.vstack/control', 'r+b', buffering=0) as control, self.host.hurried(0.2):
+            control.write(b'{"command":"wait-media"}')
+            return json.loads(control.read(4096))
 
     def pass_hours(self, hours):
         """The background work gets half a minute of them."""

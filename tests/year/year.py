@@ -110,7 +110,9 @@ class Year:
         others = {path: read(path) for path in files_below(activities.FAMILY, '.mkv') if path not in lost}
         if undo := home.remedy('undo'):
             home.say(home.run(*(word for word in undo if word != '--dry-run')).output)
-        record.is_remedied = all(os.path.exists(path) and read(path) == data for path, data in (others | lost).items())
+        wrong = [path for path, data in (others | lost).items() if not os.path.exists(path) or read(path) != data]
+        home.say(f'after {undo}, these files are wrong: {wrong}')
+        record.is_remedied = not wrong
         if release := home.remedy('release'):
             home.must(*release)
         home.pass_hours(1)

@@ -52,6 +52,8 @@ struct held_file *held_files_find(const struct held_files *l, uint64_t seq);
 int held_search_successors(struct held_files *l);
 /* Walk the library for the content that is still lost. */
 int held_search_library(struct held_files *l);
+/* Set `is_superseded`, so that a remedy goes back to the loss of the last copy, and no further. */
+void held_search_later_alarms(struct held_files *l);
 /* Whether two held files have the same bytes. */
 bool held_search_is_twin(struct held_files *l, struct held_file *a, struct held_file *b);
 

@@ -127,6 +127,48 @@ int held_search_successors(struct held_files *l)
     return r;
 }
 
+/* ---- substitutes that are held themselves ---- */
+
+static bool was_substitute(struct held_files *l, struct held_file *f, struct held_file *later)
+{
+    struct fingerprint start;
+
+    if (later->ino == f->substitute.ino || held_search_is_twin(l, f, later))
+        return true;
+    if (later->held.size <= f->held.size ||
+        (later->ino != f->ino && strcmp(later->held.path, f->held.path) != 0))
+        return false;
+    return has_fingerprint(l, f) &&
+           fingerprint_load(l->fs, later->kept_ino, f->held.size, &start) == 0 &&
+           fingerprint_matches(&f->print, &start);
+}
+
+static bool is_probable_loss(const struct trash_held *h)
+{
+    return h->is_alarm && h->fate == TRASH_FATE_LOST;
+}
+
+void held_search_later_alarms(struct held_files *l)
+{
+    uint64_t comparisons = 0;
+    struct trash_alarm unused;
+
+    for (size_t n = 0; n < l->count; n++)
+        l->v[n]->is_superseded = false;
+    trash_alarm_decide(l->v, l->count, &unused);
+    for (size_t n = 0; n < l->count && comparisons < COMPARISONS_MAX && !l->is_stopping; n++) {
+        struct trash_held *h = l->v[n];
+
+        for (size_t k = l->count - 1; k > n && is_probable_loss(h) && !h->is_superseded; k--) {
+            if (!trash_has_passed(h->time, l->v[k]->time, TRASH_SETTLE_S))
+                break; /* One accident has taken both. */
+            comparisons++;
+            h->is_superseded = is_probable_loss(l->v[k]) &&
+                               was_substitute(l, held_file_at(l, n), held_file_at(l, k));
+        }
+    }
+}
+
 /* ---- the whole library ---- */
 
 struct wanted {

@@ -72,6 +72,8 @@ static int refresh(struct trash_alarms *a, enum trash_alarms_age age)
         r = held_search_successors(l);
     if (r == 0)
         r = held_search_library(l);
+    if (r == 0)
+        held_search_later_alarms(l);
     took_ns = vs_now_ns(&vs_clock_system) - began_ns;
     a->reuse_until_ns = 0;
     if (r < 0)
