@@ -159,15 +159,14 @@ int trash_alarms_note_release(struct trash_alarms *a, const char *folder)
 
 /* ---- the end of a mass change ---- */
 
-/* After a recent loss, more may follow. */
+/* After a recent deletion more may follow: `rm -r` may not have reached the twins yet. */
 static bool is_mass_harmless(const struct held_files *l)
 {
     for (size_t n = 0; n < l->count; n++) {
         const struct trash_held *h = l->v[n];
-        const bool is_recent_loss = h->fate == TRASH_FATE_LOST &&
-                                    !trash_has_passed(h->time, vsfs_now(l->fs), TRASH_SETTLE_S);
+        const bool is_recent = !trash_has_passed(h->time, vsfs_now(l->fs), TRASH_SETTLE_S);
 
-        if (h->is_mass && (h->is_alarm || is_recent_loss))
+        if (h->is_mass && (h->is_alarm || is_recent))
             return false;
     }
     return l->state.hold_from == TRASH_FROM_MASS && l->count == l->state.held_files;

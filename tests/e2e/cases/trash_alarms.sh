@@ -67,19 +67,23 @@ cp -a "$MNT/downloads" "$MNT/tv"
 for n in {1..22}; do mv "$MNT/tv/$n" "$MNT/tv/old" && ln "$MNT/downloads/$n" "$MNT/tv" && rm "$MNT/tv/old"; done
 equal "alarms" "$(alarms)" ''
 trash config >/dev/null
+equal "held files while more deletions may follow" "$(vs_status .trash.held_files)" 22
+run_days 1
 await "$PATIENCE_S" status_is .trash.held_files 0
 
 # ---- the same loss by another name or command ----
 
-trash policy "$MNT/downloads" no-hold >/dev/null
-rm -r "$MNT/tv" "$MNT/downloads"
+old_files "$MNT"/seeds/{1..22}
+cp -al "$MNT/seeds" "$MNT/shows"
+trash policy "$MNT/seeds" no-hold >/dev/null
+rm -r "$MNT/shows" "$MNT/seeds"
 trash_is .trash.alarm_files 22
 trash release >/dev/null
 
-since=$(now)
+since=$(with_clock now)
 old_files "$WORK"/card/DCIM/{1..22}
 "$VSTACKFS" import --move "$WORK/card" "$MNT" >/dev/null 2>&1
-vs undo --since "$since" "$MNT" | finds 'still holds'
+with_clock vs undo --since "$since" "$MNT" | finds 'still holds'
 equal "what emptying leaves" "$(trash empty --json | jq -c '.trash | [.files, .alarm_files]')" '[22,22]'
 trash restore "$MNT/DCIM" >/dev/null
 
