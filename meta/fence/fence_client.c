@@ -93,15 +93,20 @@ int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
 
 /* ---- entries ---- */
 
-int fence_client_can_record(struct meta_client *meta)
+int fence_client_has_format(struct meta_client *meta, unsigned least)
 {
     struct vs_buf format;
     int r = xattr_read(meta, FORMAT_XATTR_INO, FORMAT_XATTR, &format);
 
-    if (r == 0 && (format.len != 1 || format.data[0] < FORMAT_FENCE))
+    if (r == 0 && (format.len != 1 || format.data[0] < least))
         r = -EOPNOTSUPP;
     vs_buf_close(&format);
     return r;
+}
+
+int fence_client_can_record(struct meta_client *meta)
+{
+    return fence_client_has_format(meta, FORMAT_FENCE);
 }
 
 int fence_client_record_format(struct meta_client *meta)

@@ -19,7 +19,9 @@ int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret);
 int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
                            struct place_value *ret);
 
-/* Returns 0 if the cluster format has the entry NS_E_FENCE, otherwise -EOPNOTSUPP or an error. */
+/* Returns 0 if the cluster has at least this format, otherwise -EOPNOTSUPP or an error. */
+int fence_client_has_format(struct meta_client *meta, unsigned least);
+/* The same for the format that has the entry NS_E_FENCE. */
 int fence_client_can_record(struct meta_client *meta);
 /* Make an entry without effect. Clients see a new cluster format only once an entry has it. */
 int fence_client_record_format(struct meta_client *meta);

@@ -275,7 +275,7 @@ void id_fence_poll(struct id_fence *f)
     if (f == NULL)
         return;
     is_due = f->status != ID_FENCE_REJECTED && has_node_due(f);
-    if (!is_due && f->is_settled)
+    if (!is_due && f->is_settled && !f->has_version_due)
         return;
     if (!atomic_exchange(&f->is_poll_queued, true))
         vs_exec_run(f->requests, &f->poll, poll_job);

@@ -17,8 +17,9 @@ struct id_fence {
 
     /* Only a round changes the fields from here on. */
     _Atomic enum id_fence_status status;
-    _Atomic bool is_settled; /* No round is needed until a node opens. */
-    _Atomic bool is_behind;  /* A node has ids that the metadata does not know. */
+    _Atomic bool is_settled;      /* No round is needed until a node opens. */
+    _Atomic bool has_version_due; /* The version of a checked node is still to be raised. */
+    _Atomic bool is_behind;       /* A node has ids that the metadata does not know. */
     /* The leader runs version 1.0, so no node can be checked, and the gates are open. */
     _Atomic bool is_unsupported;
     /* The node that is ahead. It does not change once `status` is ID_FENCE_REJECTED. */
@@ -27,6 +28,7 @@ struct id_fence {
     struct shared_node_set were_down;
 
     /* Only the thread of `requests` uses the fields from here on. */
+    struct node_set raised; /* entries whose version needs no raise since their last check */
     bool has_witness;
     bool has_change; /* A user has asked for a change, so rebuilt metadata must be raised. */
     bool has_logged_wait;

@@ -10,6 +10,8 @@
 #include "meta/fence/ahead.h"
 #include "meta/fence/fence_client.h"
 #include "meta/fence/id_fence_impl.h"
+#include "meta/model/format.h"
+#include "node/store/store_version.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -191,6 +193,7 @@ static int nodes_check(struct id_fence *f, const struct fence_state *state)
             continue;
         n->store->gate_mark = n->mark;
         shared_node_set_remove(&f->were_down, n->entry);
+        node_set_remove(&f->raised, n->entry);
     }
     free(s.of);
     return 0;
@@ -325,10 +328,54 @@ static void settle_by_raise(struct id_fence *f, const struct fence_state *state)
     f->is_settled = r == 0;
 }
 
+/* ---- the version of the nodes ---- */
+
+/* Return whether the attempt is to be repeated. Otherwise the next one follows the next check. */
+static bool node_raise_version(struct id_fence *f, unsigned i, struct chunk_store *store)
+{
+    const int r = chunk_store_raise_version(store);
+
+    if (r == -EAGAIN || r == -VS_EDOWN || r == -ENOMEM)
+        return true;
+    if (r < 0 && r != -EOPNOTSUPP)
+        vs_warn("node %s: cannot raise its version: %s -> earlier releases can still open it",
+                f->config.stores->entries[i].name, vs_err_text(r));
+    node_set_add(&f->raised, i);
+    return false;
+}
+
+/* Keep earlier programs off the nodes once they can no longer run this metadata. A drill and
+ * rejected metadata never get here, so they leave the nodes usable for the original. */
+static void nodes_raise_version(struct id_fence *f)
+{
+    const bool has_metadata = f->config.is_sole_replica || !f->config.guards_changes;
+    bool is_due = false;
+
+    VS_ASSERT(f->status == ID_FENCE_OPEN);
+    if (!has_metadata)
+        return;
+    if (fence_client_has_format(f->config.meta, FORMAT_STORE_ID) < 0) {
+        f->has_version_due = true;
+        return;
+    }
+    for (unsigned i = 0; i < f->config.stores->count; i++) {
+        struct chunk_store *store = checked_store(f, i);
+        struct store_health health;
+
+        if (store == NULL || node_set_has(&f->raised, i))
+            continue;
+        chunk_store_health(store, &health);
+        if (store_health_is_writable(&health))
+            is_due |= node_raise_version(f, i, store);
+    }
+    f->has_version_due = is_due;
+}
+
 /* ---- the decision ---- */
 
 static void settle_rejected(struct id_fence *f, const struct fence_state *state)
 {
+    f->has_version_due = false;
     if (state->mode == FENCE_REJECTED)
         f->is_settled = true;
     else
@@ -401,4 +448,6 @@ void id_fence_round(struct id_fence *f)
         settle(f, &state);
     else
         log_wait(f, &state);
+    if (f->status == ID_FENCE_OPEN)
+        nodes_raise_version(f);
 }

@@ -22,6 +22,7 @@
 #define FORMAT_CRC64      7u  /* the first in which a register may have a CRC-64 as a digest */
 #define FORMAT_FENCE      8u  /* the first with the entry NS_E_FENCE */
 #define FORMAT_DOWNLOADS  9u  /* the first with NS_SWAP_REPACK, and an inbox that only adds */
+#define FORMAT_STORE_ID   10u /* the first whose nodes refuse the programs before version 1.2 */
 #define FORMAT_REPAIR     10u /* the first in which a repack may follow another */
 
 /* Clients read the format that is in use as this attribute, a u8. Older replicas lack it. */

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/os/thread.h"
 #include "node/store/removed_mark.h"
+#include "node/store/store_version.h"
 
 static _Atomic bool is_running; /* limits the threads to one, even if the disk hangs */
 
@@ -17,28 +18,23 @@ static void reply(struct http_req *q, int r)
         http_reply(q, 204, NULL, "", 0);
 }
 
-static void change_mark(struct http_req *q, bool is_removed)
+static enum node_mark running_mark; /* belongs to the request that has set `is_running` */
+
+static void *change_mark(void *q)
 {
     const struct node *node = http_req_arg(q);
-    const int r = chunk_store_set_removed(node->store, is_removed);
+    int r;
 
+    if (running_mark == NODE_MARK_RAISED)
+        r = chunk_store_raise_version(node->store);
+    else
+        r = chunk_store_set_removed(node->store, running_mark == NODE_MARK_REMOVED);
     is_running = false;
     reply(q, r);
-}
-
-static void *set_mark(void *q)
-{
-    change_mark(q, true);
     return NULL;
 }
 
-static void *clear_mark(void *q)
-{
-    change_mark(q, false);
-    return NULL;
-}
-
-void node_mark_run(struct http_req *q, bool is_removed)
+void node_mark_run(struct http_req *q, enum node_mark mark)
 {
     pthread_t thread;
     int r;
@@ -47,7 +43,8 @@ void node_mark_run(struct http_req *q, bool is_removed)
         reply(q, -EAGAIN);
         return;
     }
-    r = vs_thread_start(&thread, is_removed ? set_mark : clear_mark, q);
+    running_mark = mark;
+    r = vs_thread_start(&thread, change_mark, q);
     if (r == 0) {
         pthread_detach(thread);
         return;

@@ -1,5 +1,5 @@
 /* mark_route: POST /mark-removed and /mark-in-use, which set and clear the mark of a removed node
- * (node/store/removed_mark.h).
+ * (node/store/removed_mark.h), and POST /raise-version (node/store/store_version.h).
  *
  * Happy path: 204 once the change is durable. Failure modes: those of the store; -EAGAIN while
  * another such request is running.
@@ -10,6 +10,8 @@
 
 #include "node/daemon/node.h"
 
-void node_mark_run(struct http_req *q, bool is_removed);
+enum node_mark { NODE_MARK_REMOVED, NODE_MARK_IN_USE, NODE_MARK_RAISED };
+
+void node_mark_run(struct http_req *q, enum node_mark mark);
 
 #endif

@@ -21,6 +21,7 @@ static void scrub_run(struct http_req *q);
 static void acknowledge_run(struct http_req *q);
 static void mark_removed_run(struct http_req *q);
 static void mark_in_use_run(struct http_req *q);
+static void raise_version_run(struct http_req *q);
 
 const struct http_route node_routes[] = {
     { .path = NODE_PING_PATH,
@@ -83,6 +84,10 @@ const struct http_route node_routes[] = {
       .callers = HTTP_ROLE_CLIENT | HTTP_ROLE_META,
       .methods = HTTP_POST,
       .run = mark_in_use_run },
+    { .path = NODE_RAISE_VERSION_PATH,
+      .callers = HTTP_ROLE_CLIENT | HTTP_ROLE_META,
+      .methods = HTTP_POST,
+      .run = raise_version_run },
     { .path = NODE_METAS_PATH,
       .callers = HTTP_ROLE_META,
       .methods = HTTP_PUT,
@@ -197,13 +202,19 @@ static void acknowledge_run(struct http_req *q)
 static void mark_removed_run(struct http_req *q)
 {
     if (is_for_this_node(q, http_req_arg(q)))
-        node_mark_run(q, true);
+        node_mark_run(q, NODE_MARK_REMOVED);
 }
 
 static void mark_in_use_run(struct http_req *q)
 {
     if (is_for_this_node(q, http_req_arg(q)))
-        node_mark_run(q, false);
+        node_mark_run(q, NODE_MARK_IN_USE);
+}
+
+static void raise_version_run(struct http_req *q)
+{
+    if (is_for_this_node(q, http_req_arg(q)))
+        node_mark_run(q, NODE_MARK_RAISED);
 }
 
 static void scrub_run(struct http_req *q)

@@ -333,11 +333,8 @@ static bool store_allows_crc64(struct sb_store *s)
         VS_LOCK_SCOPE(&s->append_lock);
 
         if (s->crc64_status == 0 && !sb_store_is_down(s) && !sb_store_is_readonly(s)) {
-            int r;
+            const int r = sb_ident_raise(s, SB_IDENT_CRC64);
 
-            sb_stall_note_ident_io(s, true);
-            r = sb_ident_allow_crc64(s->io);
-            sb_stall_note_ident_io(s, false);
             VS_LOCK_SCOPE(&s->lock);
             s->crc64_status = r < 0 ? r : 1;
         }

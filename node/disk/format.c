@@ -10,6 +10,7 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "node/disk/block.h"
+#include "node/disk/ident_version.h"
 #include "node/store/frag_digest.h"
 
 #include <endian.h>
@@ -18,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* version of a record header whose digest is a CRC-64, and of the identity of its store */
+/* version of a record header whose digest is a CRC-64 */
 #define VERSION_CRC64  2
 #define VERSION_OFFSET 4
 #define CRC_OFFSET     8
@@ -157,16 +158,16 @@ static void ident_fields(struct vs_fields *f, void *s)
 
 void sb_ident_encode(const struct sb_ident *id, uint8_t block[SB_BLOCK_BYTES])
 {
-    block_encode(block, ident_magic, id->allows_crc64 ? VERSION_CRC64 : SB_FORMAT_VERSION, 0, 0,
-                 ident_fields, id);
+    VS_ASSERT(id->version >= SB_IDENT_FIRST && id->version <= SB_IDENT_NEWEST);
+    block_encode(block, ident_magic, id->version, 0, 0, ident_fields, id);
 }
 
 int sb_ident_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_ident *ret)
 {
     struct sb_ident id;
-    int r = block_decode(block, ident_magic, VERSION_CRC64, NULL, 0, ident_fields, &id);
+    int r = block_decode(block, ident_magic, SB_IDENT_NEWEST, NULL, 0, ident_fields, &id);
 
-    id.allows_crc64 = block_version(block) == VERSION_CRC64;
+    id.version = block_version(block);
     if (r == 0)
         *ret = id;
     return r;

@@ -41,7 +41,7 @@
 struct sb_ident {
     struct vs_id cluster, node;
     uint64_t created_ns; /* nanoseconds since 1970 */
-    bool allows_crc64;   /* whether records may have a CRC-64; older versions refuse such a store */
+    uint16_t version;    /* ident_version.h; programs refuse one that they do not know */
 };
 void sb_ident_encode(const struct sb_ident *id, uint8_t block[SB_BLOCK_BYTES]);
 int sb_ident_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_ident *ret);

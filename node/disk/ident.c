@@ -6,6 +6,7 @@
  * directory is -ENOENT and never becomes a new store by itself. */
 #include "node/disk/ident.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "node/disk/file.h"
 #include "node/disk/format_state.h"
@@ -53,7 +54,7 @@ static int try_punch(struct vs_io *io)
 
 int sb_store_format(struct vs_io *io, const struct vs_id *cluster, const struct vs_id *node)
 {
-    struct sb_ident id = { .cluster = *cluster, .node = *node };
+    struct sb_ident id = { .cluster = *cluster, .node = *node, .version = SB_IDENT_FIRST };
     int r;
 
     id.created_ns = (uint64_t)vs_real_ns(&vs_clock_system);
@@ -134,7 +135,7 @@ static int scan_file(void *arg, const char *name, uint64_t file_bytes)
     if (r < 0)
         return 0;
     /* Only the records could tell whether one has a CRC-64. */
-    scan->id = (struct sb_ident){ super.cluster, super.node, super.created_ns, true };
+    scan->id = (struct sb_ident){ super.cluster, super.node, super.created_ns, SB_IDENT_CRC64 };
     scan->found = true;
     return 1;
 }
@@ -224,7 +225,8 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad)
     if (good < 0 || good == 2)
         return 0;
     *bad += 2 - (unsigned)good;
-    found.allows_crc64 |= good == 0;
+    if (good == 0 && found.version < SB_IDENT_CRC64)
+        found.version = SB_IDENT_CRC64;
     r = vs_io_open(io, SB_IDENT_NAME, VS_IO_WRITE, &f);
     if (r < 0)
         return r == -ENOMEM ? r : 0;
@@ -237,7 +239,9 @@ int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad)
     return r;
 }
 
-int sb_ident_allow_crc64(struct vs_io *io)
+/* ---- the version ---- */
+
+static int write_version(struct vs_io *io, enum sb_ident_version version)
 {
     uint8_t block[SB_BLOCK_BYTES];
     const struct iovec iov = { block, sizeof(block) };
@@ -248,8 +252,8 @@ int sb_ident_allow_crc64(struct vs_io *io)
 
     if (r < 2) /* The only valid copy must not be at risk. Scrub repairs the other. */
         return r < 0 ? r : -VS_ECORRUPT;
-    is_marked = id.allows_crc64; /* by the second copy, which is written last */
-    id.allows_crc64 = true;
+    is_marked = id.version >= version; /* by the second copy, which is written last */
+    id.version = version;
     sb_ident_encode(&id, block);
     r = vs_io_open(io, SB_IDENT_NAME, VS_IO_WRITE, &f);
     if (r < 0)
@@ -264,6 +268,30 @@ int sb_ident_allow_crc64(struct vs_io *io)
     }
     vs_file_close(f);
     return r;
+}
+
+int sb_ident_raise(struct sb_store *s, enum sb_ident_version version)
+{
+    int r;
+
+    sb_stall_note_ident_io(s, true);
+    r = write_version(s->io, version);
+    sb_stall_note_ident_io(s, false);
+    if (r == 0 && s->ident_version < version)
+        s->ident_version = version;
+    return r;
+}
+
+int sb_ident_raise_version(struct chunk_store *base)
+{
+    struct sb_store *s = sb_store_of(base);
+
+    if (s->ident_version >= SB_IDENT_RAISED) /* A disk in standby stays asleep. */
+        return 0;
+    VS_LOCK_SCOPE(&s->append_lock);
+    if (sb_store_is_down(s))
+        return -VS_EDOWN;
+    return s->is_immutable ? -EROFS : sb_ident_raise(s, SB_IDENT_RAISED);
 }
 
 /* ---- the mark of a removed node ---- */

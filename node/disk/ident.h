@@ -10,6 +10,7 @@
 
 #include "common/os/file_io.h"
 #include "node/disk/format.h"
+#include "node/disk/ident_version.h"
 
 struct chunk_store;
 struct sb_store;
@@ -26,9 +27,11 @@ int sb_ident_find(struct vs_io *io, struct sb_ident *ret, bool *ret_damaged);
  * are added to `*bad` and written again. Errors of the write are fatal for the store; -ENOMEM. */
 int sb_ident_repair(struct vs_io *io, const struct sb_ident *id, unsigned *bad);
 
-/* Make older versions refuse the store. This must succeed before the first record with a CRC-64 is
- * written, and must not run beside sb_ident_repair(). */
-int sb_ident_allow_crc64(struct vs_io *io);
+/* Give store.id at least this version. The caller holds s->append_lock, as for sb_ident_repair().
+ */
+int sb_ident_raise(struct sb_store *s, enum sb_ident_version version);
+/* See chunk_store_raise_version(). */
+int sb_ident_raise_version(struct chunk_store *base);
 
 /* 1: the directory has the mark; 0: it has none; -ENOMEM. */
 int sb_ident_is_removed(struct vs_io *io);

@@ -69,6 +69,7 @@ struct sb_store {
     /* Changing these fields needs both append_lock and lock; reading them needs either. */
     struct sb_file *active; /* pinned; NULL until the first put makes a file */
     uint64_t next_seq, next_sb;
+    _Atomic uint16_t ident_version;
     _Atomic int crc64_status;      /* 1: store.id allows a CRC-64; 0: not tried; or an error */
     uint64_t last_sb, last_sb_seq; /* file before the active one, and its last record; or 0 */
 

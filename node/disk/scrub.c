@@ -279,7 +279,9 @@ int sb_scrub_file(struct sb_store *s, uint64_t id)
 
 int sb_scrub_small_files(struct sb_store *s)
 {
-    const struct sb_ident id = { .cluster = s->config.cluster, .node = s->config.node };
+    const struct sb_ident id = { .cluster = s->config.cluster,
+                                 .node = s->config.node,
+                                 .version = s->ident_version };
     unsigned bad = 0;
     int r;
 

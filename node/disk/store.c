@@ -474,6 +474,7 @@ static int store_identify(struct sb_store *s)
     if (vs_id_cmp(&id.cluster, &s->config.cluster) != 0 ||
         vs_id_cmp(&id.node, &s->config.node) != 0)
         return -ESTALE;
+    s->ident_version = id.version;
     if (s->config.is_read_only) {
         store_make_immutable(s);
         r = vs_io_open(s->io, SB_IDENT_NAME, VS_IO_READ, &s->ident);
@@ -582,5 +583,6 @@ static const struct chunk_store_ops sb_store_ops = {
     .scrub = sb_scrubber_request,
     .acknowledge = sb_history_acknowledge,
     .set_removed = sb_ident_set_removed,
+    .raise_version = sb_ident_raise_version,
     .stop = sb_store_stop,
 };

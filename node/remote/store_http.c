@@ -298,6 +298,11 @@ static int store_http_set_removed(struct chunk_store *base, bool is_removed)
     return post_and_wait(base, is_removed ? NODE_MARK_REMOVED_PATH : NODE_MARK_IN_USE_PATH);
 }
 
+static int store_http_raise_version(struct chunk_store *base)
+{
+    return post_and_wait(base, NODE_RAISE_VERSION_PATH);
+}
+
 /* ---- start and stop ---- */
 
 static void store_http_free(struct store_http *s)
@@ -341,6 +346,7 @@ static const struct chunk_store_ops store_http_ops = {
     .scrub = store_http_scrub,
     .acknowledge = store_http_acknowledge,
     .set_removed = store_http_set_removed,
+    .raise_version = store_http_raise_version,
     .stop = store_http_stop,
 };
 

@@ -18,6 +18,7 @@
 #define NODE_ACKNOWLEDGE_PATH  "/acknowledge"
 #define NODE_MARK_REMOVED_PATH "/mark-removed"
 #define NODE_MARK_IN_USE_PATH  "/mark-in-use"
+#define NODE_RAISE_VERSION_PATH "/raise-version"
 #define NODE_METAS_PATH        "/metas"
 #define NODE_FAULTS_PATH       "/faults"
 #define NODE_LIST_LINE_BYTES   (FRAG_KEY_TEXT_BYTES + sizeof(" 4294967295")) /* with its size */

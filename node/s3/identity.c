@@ -12,18 +12,20 @@
 #include <string.h>
 
 #define FIRST_LINE   "vstack object store 1\n"
-#define REMOVED_LINE "removed\n" /* follows the ids; older versions do not read it */
+#define RAISED_LINE  "vstack object store 2\n" /* in its place: node/store/store_version.h */
+#define REMOVED_LINE "removed\n"               /* follows the ids; older versions do not read it */
 #define ASK_MS       15000
 
 int s3_identity_from_text(const char *text, struct s3_identity *ret)
 {
     const size_t first = strlen(FIRST_LINE);
     char cluster[VS_ID_TEXT_BYTES], store[VS_ID_TEXT_BYTES];
-    struct s3_identity id;
+    struct s3_identity id = { .is_raised = strncmp(text, RAISED_LINE, first) == 0 };
+    const bool is_known_version = id.is_raised || strncmp(text, FIRST_LINE, first) == 0;
 
-    if (strncmp(text, "vstack object store ", 20) == 0 && strncmp(text, FIRST_LINE, first) != 0)
+    if (strncmp(text, "vstack object store ", 20) == 0 && !is_known_version)
         return -VS_ENEWER;
-    if (strncmp(text, FIRST_LINE, first) != 0 ||
+    if (!is_known_version ||
         sscanf(text + first, "cluster %32[0-9a-f]\nstore %32[0-9a-f]\n", cluster, store) != 2 ||
         vs_id_from_text(cluster, &id.cluster) < 0 || vs_id_from_text(store, &id.store) < 0)
         return -VS_ECORRUPT;
@@ -38,7 +40,8 @@ static void identity_to_text(const struct s3_identity *id, char text[S3_IDENTITY
 
     vs_id_to_text(&id->cluster, cluster);
     vs_id_to_text(&id->store, store);
-    snprintf(text, S3_IDENTITY_BYTES, FIRST_LINE "cluster %s\nstore %s\n%s", cluster, store,
+    snprintf(text, S3_IDENTITY_BYTES, "%scluster %s\nstore %s\n%s",
+             id->is_raised ? RAISED_LINE : FIRST_LINE, cluster, store,
              id->is_removed ? REMOVED_LINE : "");
 }
 
@@ -232,12 +235,13 @@ int s3_store_format(const char *place, const struct vs_id *cluster, const struct
     return r;
 }
 
-int s3_store_set_removed(struct chunk_store *base, bool is_removed)
+/* Change one mark of the identity in the bucket. The others keep the values that they have there.
+ */
+static int change_identity(struct s3_store *s, void (*change)(struct s3_identity *id))
 {
-    struct s3_store *s = s3_store_of(base);
-    const struct s3_identity id = { s->config.cluster, s->config.store, is_removed };
+    const struct s3_identity own = { .cluster = s->config.cluster, .store = s->config.store };
     struct ask *a = s3_call_new(s, sizeof(*a));
-    struct s3_identity found;
+    struct s3_identity found = own, wanted;
     char why[VS_WHY_BYTES];
     int r;
 
@@ -246,16 +250,47 @@ int s3_store_set_removed(struct chunk_store *base, bool is_removed)
     a->waiter = (struct waiter)WAITER_INIT;
     a->may_overwrite = true;
     r = ask_identity(a, &found, why);
-    if (r == 0 && !is_same_store(&found, &id))
+    if (r == 0 && !is_same_store(&found, &own))
         r = -ESTALE;
-    if (r == 0 && found.is_removed != is_removed) {
-        identity_to_text(&id, a->text);
+    wanted = found;
+    change(&wanted);
+    if (r == 0 && (wanted.is_removed != found.is_removed || wanted.is_raised != found.is_raised)) {
+        identity_to_text(&wanted, a->text);
         r = ask(a, HTTP_PUT, why);
     }
     free(a);
-    if (r == 0)
-        s->is_removed = is_removed;
+    if (r == 0) {
+        s->is_removed = wanted.is_removed;
+        s->is_raised = wanted.is_raised;
+    }
     return r;
+}
+
+static void mark_removed(struct s3_identity *id)
+{
+    id->is_removed = true;
+}
+
+static void mark_in_use(struct s3_identity *id)
+{
+    id->is_removed = false;
+}
+
+static void mark_raised(struct s3_identity *id)
+{
+    id->is_raised = true;
+}
+
+int s3_store_set_removed(struct chunk_store *base, bool is_removed)
+{
+    return change_identity(s3_store_of(base), is_removed ? mark_removed : mark_in_use);
+}
+
+int s3_store_raise_version(struct chunk_store *base)
+{
+    struct s3_store *s = s3_store_of(base);
+
+    return s->is_raised ? 0 : change_identity(s, mark_raised);
 }
 
 int s3_store_unformat(const char *place, const struct vs_id *cluster, char why[VS_WHY_BYTES])

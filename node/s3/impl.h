@@ -61,8 +61,8 @@ struct s3_store {
     unsigned damaged_count;
 
     /* health (node/s3/health.c) */
-    enum store_state state;  /* what the last look at the identity has found */
-    _Atomic bool is_removed; /* the same */
+    enum store_state state;             /* what the last look at the identity has found */
+    _Atomic bool is_removed, is_raised; /* the same */
     char why[VS_WHY_BYTES];
     int64_t
         silent_since_ns; /* since when the looks get no answer, or only errors 5xx; 0: they do */
@@ -183,10 +183,12 @@ void s3_explain(const struct s3_call *c, char why[VS_WHY_BYTES]);
 struct s3_identity {
     struct vs_id cluster, store;
     bool is_removed; /* see node/store/removed_mark.h */
+    bool is_raised;  /* see node/store/store_version.h */
 };
 #define S3_IDENTITY_BYTES 256
 int s3_identity_from_text(const char *text, struct s3_identity *ret);
 int s3_store_set_removed(struct chunk_store *base, bool is_removed);
+int s3_store_raise_version(struct chunk_store *base);
 
 /* ---- node/s3/s3_store.c ---- */
 

@@ -54,6 +54,7 @@ static const struct chunk_store_ops s3_store_ops = {
     .costs = s3_store_costs,
     .hurry = s3_store_hurry,
     .set_removed = s3_store_set_removed,
+    .raise_version = s3_store_raise_version,
     .stop = s3_store_stop,
 };
 

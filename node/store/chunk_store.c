@@ -8,6 +8,7 @@
 #include "node/store/store_cost.h"
 #include "node/store/store_gate.h"
 #include "node/store/store_hold.h"
+#include "node/store/store_version.h"
 
 #include "common/base/assert.h"
 #include "common/base/crc.h"
@@ -112,6 +113,11 @@ int chunk_store_acknowledge(struct chunk_store *s)
 int chunk_store_set_removed(struct chunk_store *s, bool is_removed)
 {
     return s->ops->set_removed != NULL ? s->ops->set_removed(s, is_removed) : -EOPNOTSUPP;
+}
+
+int chunk_store_raise_version(struct chunk_store *s)
+{
+    return s->ops->raise_version != NULL ? s->ops->raise_version(s) : -EOPNOTSUPP;
 }
 
 int chunk_store_scrub(struct chunk_store *s)

@@ -87,8 +87,7 @@ struct store_get {
     void *priv;
 };
 
-/* Delete exactly this fragment. Status 0 means that the delete is durable, or that there was no
- * such fragment. */
+/* Delete exactly this fragment. Status 0: the delete is durable, or there was no such fragment. */
 struct store_del {
     struct frag_key key;
     const char *ticket; /* as in struct store_put */
@@ -160,6 +159,7 @@ struct chunk_store_ops {
     void (*cancel)(struct chunk_store *s, struct store_get *g);
     void (*costs)(struct chunk_store *s, struct store_costs *ret); /* store_cost.h; may be NULL */
     int (*set_removed)(struct chunk_store *s, bool is_removed);    /* removed_mark.h; may be NULL */
+    int (*raise_version)(struct chunk_store *s);                   /* store_version.h; or NULL */
     void (*hurry)(struct chunk_store *s);      /* NULL if no request waits for a bucket */
     int (*scrub)(struct chunk_store *s);       /* NULL if the store has no scrub */
     int (*acknowledge)(struct chunk_store *s); /* NULL if the store has no disk */

@@ -7,6 +7,7 @@
 #include "common/os/thread.h"
 #include "common/os/worker.h"
 #include "node/store/removed_mark.h"
+#include "node/store/store_version.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -120,6 +121,11 @@ static int retry_scrub(struct chunk_store *base)
 static int retry_acknowledge(struct chunk_store *base)
 {
     return inner_call(base, chunk_store_acknowledge);
+}
+
+static int retry_raise_version(struct chunk_store *base)
+{
+    return inner_call(base, chunk_store_raise_version);
 }
 
 static int retry_set_removed(struct chunk_store *base, bool is_removed)
@@ -273,5 +279,6 @@ static const struct chunk_store_ops retry_ops = {
     .scrub = retry_scrub,
     .acknowledge = retry_acknowledge,
     .set_removed = retry_set_removed,
+    .raise_version = retry_raise_version,
     .stop = retry_stop,
 };

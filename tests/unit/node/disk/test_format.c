@@ -100,7 +100,8 @@ static void a_record_header_reads_back(void **state)
 
 static void super_ident_and_checkpoint_head_read_back(void **state)
 {
-    struct sb_ident id = { .cluster = { { 1 } }, .node = { { 2 } }, .created_ns = 3 }, got_id;
+    struct sb_ident id = { .cluster = { { 1 } }, .node = { { 2 } }, .created_ns = 3, .version = 1 },
+                    got_id;
     struct sb_ckpt_head head = some_head(), got_head;
     struct sb_super super = some_super(), got_super;
     uint8_t block[SB_BLOCK_BYTES];
@@ -109,8 +110,8 @@ static void super_ident_and_checkpoint_head_read_back(void **state)
     memset(&got_head, 0, sizeof(got_head));
     sb_ident_encode(&id, block);
     assert_int_equal(sb_ident_decode(block, &got_id), 0);
-    assert_memory_equal(&got_id, &id, offsetof(struct sb_ident, allows_crc64));
-    assert_false(got_id.allows_crc64);
+    assert_memory_equal(&got_id, &id, offsetof(struct sb_ident, version));
+    assert_int_equal(got_id.version, 1);
     sb_super_encode(&super, block);
     assert_int_equal(sb_super_decode(block, &got_super), 0);
     assert_memory_equal(&got_super, &super, sizeof(super));
@@ -219,7 +220,7 @@ static void every_kind(struct kind kinds[4])
 {
     struct sb_record rec = some_record(1398102);
     struct sb_super super = some_super();
-    struct sb_ident id = { .cluster = { { 1 } }, .node = { { 2 } }, .created_ns = 3 };
+    struct sb_ident id = { .cluster = { { 1 } }, .node = { { 2 } }, .created_ns = 3, .version = 1 };
     struct sb_ckpt_head head = some_head();
 
     kinds[0].decode = decode_record;

@@ -2,6 +2,7 @@
 #include "common/base/err.h"
 #include "node/disk/ident.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_version.h"
 #include "tests/support/sb_rig.h"
 
 #include <setjmp.h>
@@ -79,6 +80,23 @@ static void the_version_survives_damage_to_the_identity(void **state)
     }
 }
 
+static void a_raised_version_is_never_lowered(void **state)
+{
+    struct sb_rig *rig = *state;
+
+    assert_int_equal(sb_rig_open(rig), 0);
+    assert_int_equal(chunk_store_raise_version(rig->ss.s), 0);
+    assert_ident_version(rig, 3);
+    assert_int_equal(put_crc64(rig, 1, "abc", "abc"), 0);
+    assert_ident_version(rig, 3);
+    sb_rig_close(rig);
+    assert_int_equal(sb_rig_open(rig), 0);
+    sb_rig_flip(rig, SB_IDENT_NAME, 100, 1);
+    sb_rig_flip(rig, SB_IDENT_NAME, SB_BLOCK_BYTES + 100, 1);
+    assert_true(sb_store_scrub(rig->ss.s, ignore_damage, NULL) >= 0);
+    assert_ident_version(rig, 3);
+}
+
 static void an_interrupted_raise_is_completed(void **state)
 {
     struct sb_rig *rig = *state;
@@ -91,7 +109,7 @@ static void an_interrupted_raise_is_completed(void **state)
     assert_int_equal(vs_io_open(io, SB_IDENT_NAME, VS_IO_WRITE, &f), 0);
     assert_int_equal(vs_file_pread_full(f, block, sizeof(block), 0), 0);
     assert_int_equal(sb_ident_decode(block, &id), 0);
-    id.allows_crc64 = true;
+    id.version = SB_IDENT_CRC64;
     sb_ident_encode(&id, block);
     assert_int_equal(vs_file_pwritev(f, &iov, 1, 0), 0);
     vs_file_close(f);
@@ -133,6 +151,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         ON_SIM(the_first_crc64_raises_the_version),
         ON_SIM(the_version_survives_damage_to_the_identity),
+        ON_SIM(a_raised_version_is_never_lowered),
         ON_SIM(an_interrupted_raise_is_completed),
         ON_SIM(a_store_that_cannot_be_marked_uses_sha256),
         ON_SIM(scrub_verifies_a_crc64),
