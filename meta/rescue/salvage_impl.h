@@ -42,8 +42,6 @@ int salvage_fragments_describe(struct salvage *s);
 /* Find the key slots of the store beside the copies of its metadata, newest first, and open one
  * with the secret of the user. s->notes have their stored bytes. */
 int salvage_key_open(struct salvage *s);
-/* Decrypt the payload of a segment, if it is encrypted. -VS_ECORRUPT, -ENOMEM. */
-int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_buf *payload);
 /* Keep the key slots in the metadata that are made, unless these have slots that the
  * secret opens. */
 int salvage_key_keep(struct salvage *s);

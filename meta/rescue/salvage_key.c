@@ -88,34 +88,6 @@ int salvage_key_open(struct salvage *s)
                         "which is on none of them; give all available nodes");
 }
 
-int salvage_key_note(const struct salvage *s, const struct vs_id *id, struct vs_buf *payload)
-{
-    struct segment_cover cover;
-    struct vs_buf note = { 0 };
-    uint64_t len;
-    int r;
-
-    if (s->key == NULL)
-        return 0;
-    r = segment_cover_decode(payload->data, payload->len, &cover);
-    if (r < 0)
-        return r;
-    len = crypt_data_bytes(cover.encrypted_len);
-    if (len == 0 || crypt_stored_bytes(len) != cover.encrypted_len)
-        return -VS_ECORRUPT;
-    r = vs_buf_reserve(&note, len, SEGMENT_NOTE_BYTES_MAX);
-    if (r == 0)
-        r = crypt_decrypt(s->key, id, len, 0, len, cover.encrypted, note.data);
-    if (r < 0) {
-        vs_buf_close(&note);
-        return r;
-    }
-    note.len = len;
-    vs_buf_close(payload);
-    *payload = note;
-    return 0;
-}
-
 /* Say whether the user's secret opens the slots in the namespace. Those of another history may have
  * opened the nodes. */
 static bool secret_fits(struct salvage *s)

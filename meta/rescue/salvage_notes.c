@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/mix.h"
+#include "meta/rescue/note_decrypt.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -57,7 +58,7 @@ static int notes_list(struct salvage *s)
 
 static int note_decode(const struct salvage *s, struct salvage_note *n)
 {
-    const int r = salvage_key_note(s, &n->id, &n->bytes);
+    const int r = note_decrypt(s->key, &n->id, &n->bytes);
 
     return r < 0 ? r : segment_note_decode(n->bytes.data, n->bytes.len, &n->note);
 }

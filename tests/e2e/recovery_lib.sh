@@ -28,9 +28,15 @@ has_no_orphans() {
     [ "$(vs gc --json --mount "$MNT" | jq '[.waiting, .nodes[].would_go] | add')" = 0 ]
 }
 
-# release_hold: gc --yes, and wait until it has deleted all that it will.
+# unknown_files: NAME=SIZE of each file that gc lists.
+unknown_files() {
+    vs gc --json --mount "$MNT" | jq -r '[.unknown_files[] | "\(.name)=\(.size)"] | sort | join(" ")'
+}
+
+# release_hold [--give-up-files]: gc --yes, and wait until it has deleted all that it will.
+# shellcheck disable=SC2120  # Most callers have nothing to give up.
 release_hold() {
-    vs gc --yes --mount "$MNT" >/dev/null
+    vs gc --yes "$@" --mount "$MNT" >/dev/null
     await "$PATIENCE_S" has_no_orphans
 }
 

@@ -92,14 +92,15 @@ def collect_garbage(world, dice):
     if gives_up:  # The user gives up what is newer than the backup.
         world.model.backups, world.model.before_restore = {}, None
         repair(world, dice)
-    world.say(machine.execute('gc', '--yes', machine.mount).stdout.strip())
+    consent = ('--yes', '--give-up-files') if gives_up else ('--yes',)
+    world.say(machine.execute('gc', *consent, machine.mount).stdout.strip())
 
     def orphans():
         return sum(node.get('would_go', 0) for node in json.loads(machine.on_mount('gc', '--json'))['nodes'])
 
     def is_collected():
         """Repair and closing sessions turn more fragments into orphans, which wait for the next run."""
-        machine.execute('gc', '--yes', machine.mount)
+        machine.execute('gc', *consent, machine.mount)
         return orphans() == 0
     if gives_up:  # Until they are deleted, a salvage can still find the other histories.
         machine.wait_for('gc to finish', is_collected, orphans)

@@ -330,8 +330,9 @@ const struct cli_command cli_commands[] = {
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
       "vstackfs status shows the progress; --wait waits for the end.",
       "vstackfs scrub n2" },
-    { "gc", "[MOUNT]", cli_gc, "--yes --json --mount", "list or delete orphaned fragments",
-      "Counts the fragments that the metadata does not refer to. Garbage collection is "
+    { "gc", "[MOUNT]", cli_gc, "--yes --give-up-files --json --mount", "list or delete orphaned fragments",
+      "Counts the fragments that the metadata does not refer to, and names the files among "
+      "them. Garbage collection is "
       "automatic, except during a deletion hold, as after a restore.",
       "vstackfs gc", .operand_is_mount = true },
     { "key", "", NULL, "", "manage the keys of an encrypted library",
@@ -440,7 +441,8 @@ const struct cli_command cli_commands[] = {
       "--policy --json", "measure the speed of a directory",
       "Measures any directory or, with --cluster instead of DIR, a temporary mount. The tests "
       "are write, read, random, seek, readers, uploads, first-frame, small and play. By default "
-      "all run, or only play if one of its options is given.",
+      "all run, or only play if one of its options is given. As root, it drops the kernel's "
+      "caches of the whole machine, which slows other programs down.",
       "vstackfs bench /mnt/videos write read --size 4G", .task = "Testing and help" },
     { "drill", "[ID=FAULT]... [VIDEO]...", cli_drill,
       "--seed --streams --seconds --real --json --mount", "test playback while nodes fail",

@@ -1,21 +1,12 @@
 /* vstackfs gc [--yes]: lists the fragments on the stores that the metadata does not know (gc:
  * garbage collection). With --yes it removes them. */
 #include "fs/admin/commands/cli.h"
+#include "meta/gc/unknown_files.h"
 #include <stdio.h>
 #include <unistd.h>
 
 #define SNAPSHOT_POLL_US 200000
 #define SNAPSHOT_POLLS   300
-
-/* Rebuilt metadata writes no snapshot before its first change, and the release would be too late
- * for that. Returns the exit code. */
-static int snapshot_allow(const char *mount)
-{
-    CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *answer = NULL;
-
-    vs_json_set_bool(cmd, "prepare", true);
-    return cli_command_ask(mount, cmd, &answer);
-}
 
 /* The collector deletes earlier histories only when the nodes have a snapshot of this one, and it
  * forgets the request at an unmount. So wait for that snapshot, and return whether it has appeared.
@@ -43,7 +34,33 @@ static bool snapshot_await(const char *mount)
     return false;
 }
 
-/* The orphans of old metadata are the newer videos, and nothing here can tell them from garbage. */
+static void unknown_files_print(const struct vs_json *j)
+{
+    const struct vs_json *files = vs_json_get(j, "unknown_files");
+    const unsigned long long count = cli_number(j, "unknown_count");
+
+    printf("the nodes have %s%llu file%s that the metadata lacks:\n",
+           count == UNKNOWN_FILES_MAX ? "at least " : "", count, count == 1 ? "" : "s");
+    for (const struct vs_json *f = vs_json_first(files); f != NULL; f = vs_json_next(f)) {
+        const char *name = cli_text(f, "name");
+        char size[CLI_SIZE_BYTES];
+
+        printf("  %10s  ", cli_size(cli_number(f, "size"), size));
+        cli_print_escaped(name[0] != '\0' ? name : "(no name)");
+        putchar('\n');
+    }
+    if (count > vs_json_count(files))
+        printf("  and %llu more\n", count - vs_json_count(files));
+}
+
+/* It names the option in words, because people paste commands. */
+static void unknown_files_advise(void)
+{
+    puts("to bring them back, unmount, run vstackfs recover, and follow its advice");
+    puts("if you need none of them, the option --give-up-files lets gc delete them for good");
+}
+
+/* Small files and names of old metadata leave no such trace, so the owner must still check. */
 static void gc_print_advice(const char *option, bool has_hold, bool has_orphans,
                             bool has_unreachable)
 {
@@ -89,7 +106,11 @@ static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes
             printf("  %-6s %llu of %llu fragments are orphaned (unknown to the metadata)\n",
                    cli_text(n, "id"), cli_number(n, "would_go"), cli_number(n, "fragments"));
     }
-    if (!yes)
+    if (cli_number(j, "unknown_count") > 0)
+        unknown_files_print(j);
+    if (!yes && cli_number(j, "unknown_count") > 0)
+        unknown_files_advise();
+    else if (!yes)
         gc_print_advice(cli_library_option(a, option), brake != NULL, would_go > 0,
                         has_unreachable);
     else if (would_go > 0 && !has_snapshot)
@@ -100,14 +121,39 @@ static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes
         puts("there is nothing else to delete");
 }
 
+/* Rebuilt metadata writes no snapshot before its first change, and the release would be too late
+ * for that. Returns the exit code. */
+static int snapshot_allow(const struct cli_args *a)
+{
+    CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *answer = NULL;
+
+    vs_json_set_bool(cmd, "prepare", true);
+    vs_json_set_bool(cmd, "give_up_files", a->give_up_files);
+    if (cli_command_ask(a->mount, cmd, &answer) != 0)
+        return 1;
+    if (a->give_up_files || cli_number(answer, "unknown_count") == 0)
+        return 0;
+    if (a->json) {
+        vs_json_set_bool(answer, "ok", false);
+        (void)cli_print_json(answer);
+    } else {
+        unknown_files_print(answer);
+        unknown_files_advise();
+    }
+    return cli_fail("nothing was deleted, because the nodes have files that the metadata lacks");
+}
+
 int cli_gc(struct cli_args *a)
 {
     CLI_AUTO_JSON struct vs_json *cmd = cli_request("gc", NULL), *j = NULL;
     bool has_snapshot = true;
 
+    if (a->give_up_files && !a->yes)
+        return cli_fail("--give-up-files needs --yes; without both, gc only lists the files");
     if (a->yes) {
-        if (snapshot_allow(a->mount) != 0)
+        if (snapshot_allow(a) != 0)
             return 1;
+        vs_json_set_bool(cmd, "give_up_files", a->give_up_files);
         has_snapshot = snapshot_await(a->mount);
         vs_json_set_bool(cmd, "yes", true);
     }

@@ -106,6 +106,8 @@ static const struct conf_option options[] = {
     { "--yes", conf_switch, AT(yes), FORMAT_HELP, .command = "node" },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
     { "--give-up-files", conf_switch, AT(give_up_files),
+      "With --yes: also delete the files that are on the nodes, but not in the metadata.", .command = "gc" },
+    { "--give-up-files", conf_switch, AT(give_up_files),
       "Go ahead even if files cannot be read without the removed disks. They are lost." },
     { "--original PATH", conf_text, AT(original),
       "Compare the content on the nodes with this file, or with every file below this directory." },

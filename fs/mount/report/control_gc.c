@@ -1,8 +1,13 @@
 /* control_gc: counts the orphaned fragments, and releases the deletion hold. */
 #include "fs/mount/report/control_gc.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/fence/id_fence.h"
+#include "meta/gc/unknown_files.h"
+#include <stdlib.h>
+
+#define LISTED_FILES_MAX 100
 
 /* Count the fragments that garbage collection would remove from one store. A store that is down is
  * listed with the reason, and is checked when it is up again. */
@@ -20,19 +25,52 @@ static struct vs_json *gc_node(struct vsfs *fs, unsigned i)
     return j;
 }
 
+/* Set the members `unknown_files` and `unknown_count`, and return that number. */
+static int add_unknown_files(struct vsfs *fs, struct vs_json *answer, char *why)
+{
+    const struct collect_env env = { .meta = fs->meta, .stores = &fs->stores };
+    VS_AUTO_FREE struct unknown_files *files = malloc(sizeof(*files));
+    const int r = files != NULL ? unknown_files_find(&env, fs->key, files) : -ENOMEM;
+    struct vs_json *list;
+
+    if (r < 0)
+        return vs_explain(r, why, "gc: cannot look for files that the metadata lacks: %s",
+                          vs_err_text(r));
+    list = vs_json_array();
+    for (unsigned i = 0; i < files->count && i < LISTED_FILES_MAX; i++) {
+        struct vs_json *file = vs_json_object();
+
+        vs_json_set_text(file, "name", files->of[i].name);
+        vs_json_set_u64(file, "size", files->of[i].size);
+        vs_json_add(list, file);
+    }
+    vs_json_set(answer, "unknown_files", list);
+    vs_json_set_u64(answer, "unknown_count", files->count);
+    return (int)files->count;
+}
+
 int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
                char *why)
 {
     struct meta_req req = { .op = META_STATS };
     struct vs_json *nodes;
-    bool prepares = false;
-    int r;
+    bool prepares = false, gives_up_files = false, may_delete;
+    int r, unknown_count;
 
     if (fs->collect == NULL)
         return vs_explain(-EROFS, why, "gc: this mount is read-only");
     (void)vs_json_get_bool(cmd, "prepare", &prepares);
+    (void)vs_json_get_bool(cmd, "give_up_files", &gives_up_files);
+    unknown_count = add_unknown_files(fs, answer, why);
+    if (unknown_count < 0)
+        return unknown_count;
+    may_delete = unknown_count == 0 || gives_up_files;
     if (prepares)
-        return id_fence_end_deferral(fs->fence);
+        return may_delete ? id_fence_end_deferral(fs->fence) : 0;
+    if (yes && !may_delete)
+        return vs_explain(-EBUSY, why,
+                          "gc: the nodes have files that the metadata lacks, so nothing was "
+                          "deleted; vstackfs gc lists them");
     r = meta_call(fs->meta, &req);
     if (req.stats.brake[0] != '\0')
         vs_json_set_text(answer, "brake", req.stats.brake);

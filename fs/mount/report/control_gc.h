@@ -8,7 +8,10 @@
 /* List what garbage collection would remove. `answer` gets `brake` (a sentence if the brake is on),
  * `waiting` (number of released ids), and `nodes`. Only "yes": true releases the brake
  * (docs/CHUNKPAXOS.md, section 8), and then the listed fragments are removed in the background.
- * With "prepare": true in `cmd`, it only lets rebuilt metadata write its first snapshot. */
+ * With "prepare": true in `cmd`, it only lets rebuilt metadata write its first snapshot.
+ *
+ * `unknown_count` and `unknown_files` are those of meta/gc/unknown_files.h. If there are any, "yes"
+ * is refused and "prepare" does nothing, unless `cmd` has "give_up_files": true. */
 int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
                char *why);
 

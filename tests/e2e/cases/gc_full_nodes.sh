@@ -24,8 +24,8 @@ orphan_a_video_and_release_while_full() {
     s3_faults '{"full_for": "/chunk/"}'
     s3_mount "${KEY[@]}"
     audits=$(audits_that_removed)
-    # This is the request of `gc --yes`, without its minute of waiting.
-    echo '{"command":"gc","yes":true}' >"$MNT/.vstack/control"
+    # This is the request of `gc --yes --give-up-files`, without its minute of waiting.
+    echo '{"command":"gc","yes":true,"give_up_files":true}' >"$MNT/.vstack/control"
     await "$PATIENCE_S" has_removed_since "$audits"
 }
 
