@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/crypt/cpu_aes.h"
 #include "common/http/certificate.h"
 #include "common/http/identity.h"
 #include "common/os/library.h"
@@ -26,8 +27,11 @@
 /* The first one is used. OpenSSL may be configured to begin with P-384, which takes both sides 1 ms
  * more of processor time. */
 #define KEY_EXCHANGES "X25519:P-256:P-384"
-/* The first one is used. It is as strong as X25519, and a sixth faster than the second. */
-#define CIPHERS       "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384"
+/* The first one is as strong as X25519, and a sixth faster than the second. A server takes the
+ * client's first cipher, unless its own processor lacks AES. Before version 1.2 it has only these.
+ */
+#define AES_CIPHERS   "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384"
+#define CHACHA_CIPHER "TLS_CHACHA20_POLY1305_SHA256"
 /* Bytes that OpenSSL reads at a time: two whole records, and 3 that it skips for alignment. It
  * moves what it has not decrypted to the front of its buffer at each record, so a longer one costs
  * more than it saves. */
@@ -121,11 +125,13 @@ bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me)
     struct curl_blob ca = { (void *)(uintptr_t)me->ca, strlen(me->ca), CURL_BLOB_NOCOPY };
     struct curl_blob cert = { (void *)(uintptr_t)me->cert, strlen(me->cert), CURL_BLOB_NOCOPY };
     struct curl_blob key = { (void *)(uintptr_t)me->key, strlen(me->key), CURL_BLOB_NOCOPY };
+    const char *ciphers =
+        cpu_has_aes() ? AES_CIPHERS ":" CHACHA_CIPHER : CHACHA_CIPHER ":" AES_CIPHERS;
     bool ok = true;
 
     SET(CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_3);
     SET(CURLOPT_SSL_EC_CURVES, KEY_EXCHANGES);
-    (void)curl.easy_setopt(s->easy, CURLOPT_TLS13_CIPHERS, CIPHERS); /* not with every library */
+    (void)curl.easy_setopt(s->easy, CURLOPT_TLS13_CIPHERS, ciphers); /* not with every library */
     SET(CURLOPT_CAINFO_BLOB, &ca);
     SET(CURLOPT_CAPATH, NULL); /* The default are the public CAs that the system trusts. */
     SET(CURLOPT_SSLCERT_BLOB, &cert);

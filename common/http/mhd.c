@@ -13,6 +13,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/hex.h"
+#include "common/crypt/cpu_aes.h"
 #include "common/http/certificate.h"
 #include "common/http/head.h"
 #include "common/http/impl.h"
@@ -36,9 +37,13 @@
 #define THREADS_DEFAULT_MAX     16u
 #define DRAIN_STEP_MS           50
 #define QUICK_NICE_STEP         5
-/* TLS 1.3 alone, with AES, for which processors have instructions */
-#define TLS_PRIORITIES          (char *)"NORMAL:-VERS-ALL:+VERS-TLS1.3:-CHACHA20-POLY1305"
-#define TLS_OPTIONS             4 /* number of options that only a server with a certificate has */
+/* TLS 1.3 alone. The client chooses the cipher, unless this processor lacks AES. */
+#define TLS_PRIORITIES          "NORMAL:-VERS-ALL:+VERS-TLS1.3"
+#define TLS_PRIORITIES_NO_AES                                                                      \
+    TLS_PRIORITIES                                                                                 \
+        ":-CIPHER-ALL:+CHACHA20-POLY1305:+AES-128-GCM:+AES-256-GCM"                                \
+        ":-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1:%SERVER_PRECEDENCE"
+#define TLS_OPTIONS 4 /* number of options that only a server with a certificate has */
 
 /* ---- calls from libmicrohttpd ---- */
 
@@ -251,7 +256,8 @@ static struct MHD_Daemon *daemon_start(struct http_server *s, bool quick)
     struct MHD_OptionItem tls[] = {
         { MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)(uintptr_t)cert },
         { MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)(uintptr_t)key },
-        { MHD_OPTION_HTTPS_PRIORITIES, 0, TLS_PRIORITIES },
+        { MHD_OPTION_HTTPS_PRIORITIES, 0,
+          cpu_has_aes() ? (char *)TLS_PRIORITIES : (char *)TLS_PRIORITIES_NO_AES },
         /* With this the library asks for a certificate; caller.c judges it. */
         { me != NULL ? MHD_OPTION_HTTPS_MEM_TRUST : MHD_OPTION_END, 0,
           me != NULL ? (void *)(uintptr_t)me->ca : NULL },
