@@ -91,6 +91,43 @@ enum s3_verdict s3_judge(unsigned http_status, const char *body, char code[S3_CO
     }
 }
 
+/* Decode the character at *at, and advance beyond it. */
+static char next_xml_char(const char **at)
+{
+    static const struct {
+        const char *entity;
+        char plain;
+    } entities[] = { { "&quot;", '"' }, { "&#34;", '"' }, { "&apos;", '\'' }, { "&#39;", '\'' },
+                     { "&lt;", '<' },   { "&gt;", '>' },  { "&amp;", '&' } };
+
+    for (size_t i = 0; i < sizeof(entities) / sizeof(entities[0]); i++) {
+        const size_t len = strlen(entities[i].entity);
+
+        if (strncmp(*at, entities[i].entity, len) == 0) {
+            *at += len;
+            return entities[i].plain;
+        }
+    }
+    return *(*at)++;
+}
+
+void s3_message(const char *body, char text[S3_MESSAGE_BYTES])
+{
+    static const char tag[] = "<Message>";
+    const char *at = strstr(body, tag);
+    size_t len = 0;
+
+    at = at != NULL ? at + strlen(tag) : "";
+    while (*at != '\0' && *at != '<' && len < S3_MESSAGE_BYTES - 1) {
+        const char c = next_xml_char(&at);
+
+        text[len++] = c;
+        if (c < ' ' || c > '~')
+            text[len - 1] = '?';
+    }
+    text[len] = '\0';
+}
+
 const char *s3_tag(const char *xml, const char *tag, char *text, size_t cap)
 {
     size_t tag_len = strlen(tag), len;

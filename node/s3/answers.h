@@ -8,7 +8,8 @@
 
 #include "node/s3/object.h"
 
-#define S3_CODE_BYTES 48 /* room for the code of an error, such as "SlowDown", and a NUL */
+#define S3_MESSAGE_BYTES 200
+#define S3_CODE_BYTES    48 /* room for the code of an error, such as "SlowDown", and a NUL */
 
 enum s3_verdict {
     S3_OK,
@@ -40,6 +41,10 @@ enum s3_conditions {
 /* Judge an answer. `http_status` is 0 if there was none. `body` is the beginning of an error's
  * body; its code is copied to `code`, "" if there is none. */
 enum s3_verdict s3_judge(unsigned http_status, const char *body, char code[S3_CODE_BYTES]);
+
+/* Copy the server's own message from the body of an error, or as much as fits; "" if there is none.
+ * It goes to logs and terminals, so anything but printable ASCII becomes a question mark. */
+void s3_message(const char *body, char text[S3_MESSAGE_BYTES]);
 
 /* Copy the text between the next <tag> and </tag> at or after `xml`. Returns the position behind
  * it, or NULL if there is none or it does not fit. */

@@ -244,9 +244,23 @@ static void call_timer(struct vs_job *job)
         call_finish(c);
 }
 
+/* S3 requires a checksum for DeleteObjects, and for a PUT into a bucket with Object Lock. Every
+ * server knows this one; some refuse the newer x-amz-checksum headers. */
+static void call_add_md5(struct s3_call *c)
+{
+    uint8_t md5[VS_MD5_BYTES];
+
+    vs_md5(c->req.send_bytes > 0 ? c->req.send : "", c->req.send_bytes, md5);
+    vs_base64(md5, sizeof(md5), c->md5);
+    s3_call_header(c, "Content-MD5", c->md5);
+}
+
 void s3_call_start(struct s3_call *c)
 {
     struct s3_store *s = c->store;
+
+    if (c->req.method == HTTP_PUT || c->req.method == HTTP_POST)
+        call_add_md5(c);
     VS_LOCK_SCOPE(&s->lock);
 
     s->calls++;

@@ -5,6 +5,8 @@
 #ifndef VS_NODE_S3_CALL_H
 #define VS_NODE_S3_CALL_H
 
+#include "common/base/hex.h"
+#include "common/base/sha.h"
 #include "common/http/client.h"
 #include "node/s3/answers.h"
 #include "node/s3/sign.h"
@@ -32,6 +34,7 @@ struct s3_call {
     int status;              /* result: what that is in the terms of chunk_store.h */
     char code[S3_CODE_BYTES];
     char date[S3_DATE_BYTES]; /* result: clock of the server */
+    char md5[VS_BASE64_TEXT_BYTES(VS_MD5_BYTES)];
     char path[HTTP_PATH_BYTES_MAX];
     struct http_header headers[HTTP_REQUEST_HEADERS_MAX];
     struct http_pick picks[4];

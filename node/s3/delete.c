@@ -19,7 +19,6 @@ struct del_op {
     struct s3_call call; /* It must be the first member, see struct s3_call. */
     struct vs_list dels; /* struct store_del, linked by `job.link` */
     unsigned count;
-    char md5[VS_BASE64_TEXT_BYTES(VS_MD5_BYTES)];
     char *xml, *answer;
 };
 
@@ -76,7 +75,6 @@ static bool del_write(struct del_op *o)
 {
     size_t cap = 128 + (size_t)o->count * DELETE_KEY_BYTES, len;
     char name[DELETE_KEY_BYTES];
-    uint8_t md5[VS_MD5_BYTES];
     struct store_del *d;
 
     o->xml = malloc(cap);
@@ -89,8 +87,6 @@ static bool del_write(struct del_op *o)
         len += (size_t)snprintf(o->xml + len, cap - len, "<Object><Key>%s</Key></Object>", name);
     }
     len += (size_t)snprintf(o->xml + len, cap - len, "</Delete>");
-    vs_md5(o->xml, len, md5);
-    vs_base64(md5, sizeof(md5), o->md5);
     o->call.req.send_bytes = len;
     return true;
 }
@@ -128,7 +124,6 @@ static void del_send(struct vs_job *job)
     }
     len = strlen(o->call.path);
     snprintf(o->call.path + len, sizeof(o->call.path) - len, "?delete=");
-    s3_call_header(&o->call, "Content-MD5", o->md5);
     o->call.req.send = o->xml;
     o->call.req.body = o->answer;
     o->call.req.body_cap = 4095 + (size_t)o->count * DELETE_SAY_BYTES;

@@ -50,7 +50,9 @@ static bool may_use_proxy(const struct s3_place *p)
 static void explain_unclassified(const struct s3_call *c, char why[VS_WHY_BYTES])
 {
     const struct s3_place *p = &c->store->place;
+    char message[S3_MESSAGE_BYTES];
 
+    s3_message(c->req.error, message);
     if (c->req.status == -EKEYREJECTED)
         (void)vs_explain(
             0, why,
@@ -80,6 +82,9 @@ static void explain_unclassified(const struct s3_call *c, char why[VS_WHY_BYTES]
                          "The object store %.60s responds with HTTP %u and no S3 error code. Check "
                          "the endpoint, and any proxy before it.",
                          p->origin, c->req.http_status);
+    else if (message[0] != '\0')
+        (void)vs_explain(0, why, "Cannot %s bucket %s at %.60s (%u %s). The server says: \"%s\".",
+                         verb_of(c), p->bucket, p->origin, c->req.http_status, c->code, message);
     else
         (void)vs_explain(
             0, why,

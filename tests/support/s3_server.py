@@ -22,7 +22,8 @@ drop_idle (closes a connection after each answer without saying so), bare (a sta
 reverse proxy) with bare_status, expired (400 ExpiredToken), ignore_conditions (as Garage), refuse_put ([status, code,
 message]), quota (objects above this size get MinIO's quota error), archived (fragments cannot be read),
 storage_class (of all listed objects), keep (DeleteObjects reports this code for each key), forbid_list,
-empty_pages (so many empty, truncated pages precede each page of a listing), versioned, lifecycle (its XML).
+empty_pages (so many empty, truncated pages precede each page of a listing), versioned, lifecycle (its XML),
+object_lock (a PUT needs Content-MD5).
 
 It also accepts requests in the form that an HTTP proxy gets, and counts them as "proxied".
 """
@@ -280,6 +281,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         full_for = self.server.fault("full_for", keep=True)
         if self.server.fault("full", keep=True) or (full_for and re.search(full_for, key)):
             raise Refused(403, "QuotaExceeded")
+        md5 = self.headers.get("Content-MD5")
+        if md5 is None and self.server.fault("object_lock", keep=True):
+            raise Refused(400, "InvalidRequest", "Content-MD5 is required for a PUT with Object Lock")
+        if md5 not in (None, base64.b64encode(hashlib.md5(body).digest()).decode()):
+            raise Refused(400, "BadDigest")
         if self.server.fault("refuse_put", keep=True):
             raise Refused(*self.server.fault("refuse_put", keep=True))
         if 0 < self.server.fault("quota", keep=True) < len(body):

@@ -36,6 +36,15 @@ done
 await "$PATIENCE_S" is_degraded_by XMinioAdminBucketQuotaExceeded
 recovers
 
+s3_faults '{"refuse_put":[400,"InvalidRequest","This bucket is frozen"]}'
+refute cp "$WORK/video" "$MNT/refused"
+await "$PATIENCE_S" is_degraded_by 'This bucket is frozen'
+recovers
+
+s3_faults '{"object_lock":true}'
+cp "$WORK/video" "$MNT/locked"
+status_is .state ok
+
 s3_faults '{"archived":true}'
 refute vs safe "$MNT/video" >"$WORK/out"
 finds "cannot be read" "$WORK/out"

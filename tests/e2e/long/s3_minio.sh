@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The bucket cases on a real MinIO, and its quota and versioning. It uses `minio` from PATH, or installs it with micromamba.
+# The bucket cases on a real MinIO, and its quota, versioning and Object Lock. It uses `minio` from PATH, or installs it with micromamba.
 # network: it may install MinIO
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../minio_lib.sh"
@@ -45,3 +45,22 @@ vs_remount
 await "$PATIENCE_S" status_is '.nodes[0].unlisted == null' true
 refute warns
 same "$WORK/video" "$MNT/versioned"
+vs_umount
+
+# ---- Object Lock with a default retention ------------------------------------------------------------
+
+put locked '' -H 'x-amz-bucket-object-lock-enabled: true'
+put "locked?object-lock=" '<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
+<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>'
+DATA=$CASE_DIR/locked
+vs_mount --disk s3://locked/library --endpoint "$ENDPOINT" --credentials "$KEYS"
+cp "$WORK/video" "$MNT/kept"
+cp "$WORK/video" "$MNT/deleted"
+await "$PATIENCE_S" warns
+stored=$(vs_status '.nodes[0].payload_bytes')
+rm "$MNT/deleted"
+vs trash empty --mount "$MNT"
+await "$PATIENCE_S" status_is ".nodes[0].payload_bytes < $stored - $CHUNK" true
+vs_remount
+same "$WORK/video" "$MNT/kept"
+await "$PATIENCE_S" status_is .state ok

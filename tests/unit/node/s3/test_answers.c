@@ -163,10 +163,25 @@ static void only_an_enabled_rule_for_our_prefix_expires_versions(void **state)
         s3_expires_versions(RULE("Enabled", "", "") RULE("Disabled", "", EXPIRE), "a/chunk/"));
 }
 
+static void the_message_of_a_server_is_printable_and_bounded(void **state)
+{
+    char text[S3_MESSAGE_BYTES], endless[2 * S3_MESSAGE_BYTES] = "<Message>";
+
+    (void)state;
+    s3_message("<Error><Message>Send &quot;x&quot; &amp;&b\033[2J\n</Message></Error>", text);
+    assert_string_equal(text, "Send \"x\" &&b?[2J?");
+    s3_message("<Error><Code>SlowDown</Code></Error>", text);
+    assert_string_equal(text, "");
+    memset(endless + strlen(endless), 'x', S3_MESSAGE_BYTES + 10);
+    s3_message(endless, text);
+    assert_int_equal(strlen(text), S3_MESSAGE_BYTES - 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_code_of_an_answer_decides_then_its_status),
+        cmocka_unit_test(the_message_of_a_server_is_printable_and_bounded),
         cmocka_unit_test(a_page_has_names_and_lengths),
         cmocka_unit_test(what_is_no_listing_is_never_an_empty_one),
         cmocka_unit_test(only_an_error_names_what_was_kept),
