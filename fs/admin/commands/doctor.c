@@ -289,6 +289,8 @@ static void check_stores(struct doctor *d, const struct vs_json *status)
                          cli_text(n, "id"));
         if (knows_disks && !is_one && !cli_state_is(n, "down"))
             doctor_check_system_disk(d, cli_text(n, "id"), cli_text(n, "path"));
+        if (!cli_state_is(n, "down") && vs_json_get(n, "hung") == NULL)
+            doctor_check_block_size(d, cli_text(n, "id"), cli_text(n, "path"));
         if (!is_one)
             doctor_check_fstab(d, cli_text(n, "id"), cli_text(n, "path"));
         if (!is_one)

@@ -15,6 +15,11 @@ struct doctor {
 void doctor_found(struct doctor *d, const char *check, const char *mend, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
 
+/* ---- fs/admin/commands/doctor_blocks.c ---- */
+
+/* Add a finding if the file system of this node allocates large blocks. */
+void doctor_check_block_size(struct doctor *d, const char *node, const char *path);
+
 /* ---- fs/admin/commands/doctor_boot.c ---- */
 
 /* These two add a finding only for a problem. `path` may also be a URL or a bucket. */
