@@ -27,6 +27,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/lost_time.h"
 #include "common/os/thread.h"
 
 #include <stdlib.h>
@@ -185,7 +186,7 @@ void http_client_submit(struct http_host *h, struct http_request *r)
     r->http_status = 0;
     r->body_bytes = 0;
     r->error[0] = '\0';
-    r->deadline_ns = vs_now_ns(&vs_clock_system) + (int64_t)r->timeout_ms * VS_NS_PER_MS;
+    r->deadline_ns = vs_scheduled_ns() + (int64_t)r->timeout_ms * VS_NS_PER_MS;
     pthread_mutex_lock(&c->lock);
     r->state = WAITING;
     waiting_add_locked(h, r);
@@ -197,7 +198,8 @@ void http_client_submit(struct http_host *h, struct http_request *r)
         request_drop_locked(c, r, -ECANCELED);
     else if (h->in_flight - h->rests > h->config.queue_max)
         request_drop_locked(c, r, -EAGAIN);
-    if (host_may_send_here(h, r) && http_transport_borrow(c->transport, r->deadline_ns)) {
+    if (host_may_send_here(h, r) &&
+        http_transport_borrow(c->transport, r->deadline_ns + vs_lost_ns())) {
         request_send_here(c, h, r);
         return;
     }
@@ -356,19 +358,27 @@ static void client_send_waiting(struct http_client *c)
     }
 }
 
-/* Drop the requests past their deadline and return the next deadline. The caller holds
- * client->lock. */
+/* Drop the requests past their deadline, and return the monotonic time of the next look. The caller
+ * holds client->lock. */
 static int64_t client_expire_locked(struct http_client *c)
 {
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    const int64_t now_ns = vs_now_ns(&vs_clock_system), lost_ns = vs_lost_ns();
+    int64_t until_ns = INT64_MAX;
     struct http_request *r;
 
-    while ((r = vs_list_first(&c->deadlines, struct http_request, by_deadline)) != NULL) {
-        if (r->deadline_ns > now_ns)
-            return r->deadline_ns;
-        request_drop_locked(c, r, -ETIMEDOUT);
+    vs_list_each (r, &c->deadlines, by_deadline) {
+        const int64_t deadline_ns = r->deadline_ns + lost_ns;
+
+        if (deadline_ns <= now_ns) {
+            request_drop_locked(c, r, -ETIMEDOUT);
+            continue;
+        }
+        if (deadline_ns < until_ns)
+            until_ns = deadline_ns;
+        if (!r->is_long_poll)
+            return until_ns < now_ns + LOST_TIME_SLEEP_NS ? until_ns : now_ns + LOST_TIME_SLEEP_NS;
     }
-    return INT64_MAX;
+    return until_ns;
 }
 
 /* Let the answer to a cancelled request run out, for a short time, with a request of its own that
@@ -387,7 +397,7 @@ static bool request_leave_rest(struct http_client *c, struct http_request *r)
     }
     rest->host = h;
     rest->done = rest_done;
-    rest->deadline_ns = vs_now_ns(&vs_clock_system) + REST_MS * VS_NS_PER_MS;
+    rest->deadline_ns = vs_scheduled_ns() + REST_MS * VS_NS_PER_MS;
     VS_LOCK_SCOPE(&c->lock);
     rest->slot = r->slot;
     r->slot = NULL;
@@ -460,6 +470,7 @@ static void *client_main(void *arg)
         http_transport_run(c->transport, until_ns);
         while ((r = http_transport_next_done(c->transport)) != NULL)
             client_settle(c, r);
+        http_transport_note_delays(c->transport);
     }
     http_transport_leave(c->transport);
     return NULL;

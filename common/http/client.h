@@ -22,6 +22,7 @@
  * If the server closed a connection while it was idle, the request is sent once more on a new one,
  * unless a part of an answer had come. Requests must therefore be idempotent.
  *
+ * Time in which this process was not scheduled counts for no timeout (common/os/lost_time.h).
  * A timeout closes the connection. After HTTP_SILENT_TIMEOUTS of them in a row, the host gets only
  * one request every HTTP_SILENT_PROBE_MS, and the others wait in its queue, until one is answered.
  *
@@ -112,6 +113,7 @@ struct http_request {
     /* If the client has no other request, the I/O thread runs `done` itself, which saves a context
      * switch. `done` must be short, and must not wait for another request. */
     bool is_done_brief;
+    bool is_long_poll; /* The server delays its answer on purpose. */
     /* time from the submit to the end of the answer, waiting included; at least 1 */
     unsigned timeout_ms;
     /* While it waits for a connection, it counts as submitted so much later. */
@@ -128,7 +130,7 @@ struct http_request {
     int64_t turn_ns; /* orders the requests that wait */
     struct vs_list link;
     struct vs_list by_deadline;
-    int64_t deadline_ns;
+    int64_t deadline_ns; /* by vs_scheduled_ns() */
     int state, drop_status;
     void *slot;
 };
@@ -172,6 +174,9 @@ int http_host_move(struct http_host *h, const char *origin);
 
 /* End the requests that the host has now, as if their time were over. Any thread. */
 void http_host_expire(struct http_host *h);
+
+/* Return how many bytes of answers have arrived from the host. Any thread. */
+uint64_t http_host_received_bytes(const struct http_host *h);
 
 /* Send a request. This cannot fail: r->status tells the result, also that the request was
  * refused. */

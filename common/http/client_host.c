@@ -53,6 +53,16 @@ int http_host_move(struct http_host *h, const char *origin)
     return 0;
 }
 
+void http_host_note_received(struct http_host *h, size_t bytes)
+{
+    h->received_bytes += bytes;
+}
+
+uint64_t http_host_received_bytes(const struct http_host *h)
+{
+    return h->received_bytes;
+}
+
 static int client_add_host(struct http_client *c, struct http_host *h)
 {
     VS_LOCK_SCOPE(&c->lock);

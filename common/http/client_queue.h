@@ -34,6 +34,7 @@ struct http_host {
     char member[HTTP_MEMBER_HOST_BYTES];
     /* copy of the configuration, without its texts */
     struct http_host_config config;
+    _Atomic uint64_t received_bytes;
     /* client->lock guards the fields from here on. */
     struct host_address address;
     struct vs_list waiting, active; /* struct http_request, linked by `link` */

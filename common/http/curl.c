@@ -62,6 +62,7 @@ static int on_foreign_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 
 static size_t slot_accept(struct http_slot *s, int e, size_t len)
 {
+    http_host_note_received(s->request->host, len);
     if (s->identity != NULL && vs_list_empty(&s->unread))
         vs_list_add_tail(&s->transport->unread, &s->unread);
     if (e == 0)
@@ -293,6 +294,7 @@ int http_slot_begin(struct http_slot *s, struct http_request *r, const char *ori
      * another size until an exchange has used it. Any size works. */
     (void)curl.easy_setopt(s->easy, CURLOPT_BUFFERSIZE, receive_bytes(r));
     SET(CURLOPT_CONNECTTIMEOUT_MS, (long)connect_timeout_ms);
+    s->connect_until_ns = vs_scheduled_ns() + connect_timeout_ms * VS_NS_PER_MS / 2;
     SET(CURLOPT_FRESH_CONNECT, r->own_connection ? 1L : 0L);
     SET(CURLOPT_FORBID_REUSE, r->own_connection ? 1L : 0L);
     if (!ok || !slot_set_method(s, r) || !slot_set_headers(s, r) ||
@@ -346,6 +348,20 @@ static bool slot_try_again(struct http_slot *s, CURLcode result)
     return curl.multi_add_handle(s->transport->multi, s->easy) == CURLM_OK;
 }
 
+/* libcurl measures the time for a connection by the system's clock. Begin again if this process has
+ * lost more than half of it. The deadline of the request still applies. */
+static bool slot_connect_again(struct http_slot *s, CURLcode result)
+{
+    if (result != CURLE_OPERATION_TIMEDOUT || s->request->keys != NULL ||
+        s->answer.headers_bytes > 0)
+        return false;
+    lost_time_update(&s->transport->meter);
+    if (vs_scheduled_ns() >= s->connect_until_ns)
+        return false;
+    curl.multi_remove_handle(s->transport->multi, s->easy);
+    return curl.multi_add_handle(s->transport->multi, s->easy) == CURLM_OK;
+}
+
 static struct http_request *slot_done(struct http_slot *s, CURLcode result)
 {
     struct http_request *r = s->request;
@@ -383,7 +399,7 @@ struct http_request *http_transport_next_done(struct http_transport *t)
         if (msg->msg != CURLMSG_DONE)
             continue;
         VS_ASSERT(curl.easy_getinfo(msg->easy_handle, CURLINFO_PRIVATE, (char **)&s) == CURLE_OK);
-        if (!slot_try_again(s, result))
+        if (!slot_try_again(s, result) && !slot_connect_again(s, result))
             return slot_done(s, result);
     }
     return NULL;

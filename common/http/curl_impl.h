@@ -6,6 +6,7 @@
 #include "common/http/answer.h"
 #include "common/http/client_impl.h"
 #include "common/http/libcurl.h"
+#include "common/os/lost_time.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -25,6 +26,7 @@ struct http_transport {
     /* struct http_slot, linked by `unread`: OpenSSL may have more records of their answers than
      * libcurl has taken */
     struct vs_list unread;
+    struct lost_time_meter meter; /* Only the I/O thread uses it. */
 };
 
 struct http_slot {
@@ -40,6 +42,7 @@ struct http_slot {
     struct curl_slist *headers, *connect_to;
     struct http_answer answer;
     bool tried_again;
+    int64_t connect_until_ns;    /* by vs_scheduled_ns() */
     char error[CURL_ERROR_SIZE]; /* libcurl's sentence on a failure */
     int why; /* error for which a callback of this file ended the exchange, or 0 */
     int fd;  /* socket of the exchange, -1 before there is one */

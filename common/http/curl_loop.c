@@ -144,7 +144,8 @@ static void transport_read_on(struct http_transport *t)
 void http_transport_run(struct http_transport *t, int64_t until_ns)
 {
     struct epoll_event events[TRANSPORT_EVENTS_MAX];
-    int n, running;
+    int64_t began_ns;
+    int n, running, planned_ms;
 
     if (t->may_lend && t->begun_ns + BRIEF_SLEEP_NS < until_ns &&
         t->begun_ns + BRIEF_SLEEP_NS > transport_now_ns())
@@ -155,7 +156,10 @@ void http_transport_run(struct http_transport *t, int64_t until_ns)
         until_ns = 0;
     t->sleep_until_ns = until_ns;
     pthread_mutex_unlock(&t->owner);
-    n = epoll_wait(t->epoll_fd, events, TRANSPORT_EVENTS_MAX, sleep_ms(until_ns));
+    planned_ms = sleep_ms(until_ns);
+    began_ns = transport_now_ns();
+    n = epoll_wait(t->epoll_fd, events, TRANSPORT_EVENTS_MAX, planned_ms);
+    lost_time_note_sleep(&t->meter, began_ns, planned_ms * VS_NS_PER_MS);
     pthread_mutex_lock(&t->owner);
     for (int i = 0; i < n; i++)
         transport_event(t, &events[i]);
@@ -165,6 +169,11 @@ void http_transport_run(struct http_transport *t, int64_t until_ns)
         curl.multi_socket_action(t->multi, CURL_SOCKET_TIMEOUT, 0, &running);
     }
     transport_read_on(t);
+}
+
+void http_transport_note_delays(struct http_transport *t)
+{
+    lost_time_update(&t->meter);
 }
 
 void http_transport_wake(struct http_transport *t)
@@ -179,6 +188,7 @@ void http_transport_wake(struct http_transport *t)
 
 void http_transport_enter(struct http_transport *t)
 {
+    lost_time_update(&t->meter);
     pthread_mutex_lock(&t->owner);
 }
 

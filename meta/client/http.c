@@ -13,6 +13,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/os/lost_time.h"
 #include "common/os/min_timeout.h"
 #include "meta/model/format.h"
 
@@ -35,16 +36,16 @@ struct ask {
     struct meta_http *m;
     struct meta_req *r;
     struct vs_buf frame, answer;
-    struct ns_entry entry; /* the change as it is sent */
-    int64_t began_ns, deadline_ns;
-    uint64_t moment;   /* result of meta_stale_moment() when the request began */
-    unsigned tries;    /* number of tries */
-    unsigned rounds;   /* number of times that all replicas have been tried */
-    unsigned tried;    /* replicas that were tried in this round, as bits */
-    unsigned replica;  /* replica that is being asked */
-    int lane;          /* -1 when the request has no lane */
-    int status;        /* result for the job that answers the request */
-    struct vs_job job; /* runs after a pause, or answers the request */
+    struct ns_entry entry;         /* the change as it is sent */
+    int64_t began_ns, deadline_ns; /* by vs_scheduled_ns(), like m->silent_ns and m->down_ns */
+    uint64_t moment;               /* result of meta_stale_moment() when the request began */
+    unsigned tries;                /* number of tries */
+    unsigned rounds;               /* number of times that all replicas have been tried */
+    unsigned tried;                /* replicas that were tried in this round, as bits */
+    unsigned replica;              /* replica that is being asked */
+    int lane;                      /* -1 when the request has no lane */
+    int status;                    /* result for the job that answers the request */
+    struct vs_job job;             /* runs after a pause, or answers the request */
     struct vs_list link;
 };
 
@@ -132,7 +133,7 @@ static void note_sent(struct ask *a)
 static void note_answered(struct ask *a, int status)
 {
     struct meta_http *m = a->m;
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_scheduled_ns();
 
     if (is_for_one(a->r))
         return;
@@ -216,7 +217,7 @@ static void ask_refuse(struct ask *a, int status)
 
 static unsigned left_ms(const struct ask *a)
 {
-    int64_t left_ns = a->deadline_ns - vs_now_ns(&vs_clock_system);
+    int64_t left_ns = a->deadline_ns - vs_scheduled_ns();
 
     if (others_were_answered(a))
         left_ns += request_timeout_ns(a->m);
@@ -260,6 +261,7 @@ static void ask_send(struct ask *a)
     }
     a->replica = replica;
     a->tried |= 1u << replica;
+    a->req.is_long_poll = feed_wait_ms(a->r) > 0;
     a->req.timeout_ms = left < patience ? left : patience;
     http_client_submit(m->hosts[replica], &a->req);
 }
@@ -439,7 +441,7 @@ static void meta_http_submit(struct meta_client *c, struct meta_req *r)
 {
     struct meta_http *m = vs_container_of(c, struct meta_http, base);
     struct ask *a = malloc(sizeof(*a));
-    int64_t now_ns = vs_now_ns(&vs_clock_system);
+    int64_t now_ns = vs_scheduled_ns();
 
     pthread_mutex_lock(&m->lock);
     m->in_flight++;
@@ -451,7 +453,7 @@ static void meta_http_submit(struct meta_client *c, struct meta_req *r)
         vs_exec_submit(m->config.exec, &r->job);
         return;
     }
-    meta_http_refresh_list(m, now_ns);
+    meta_http_refresh_list(m, vs_now_ns(&vs_clock_system));
     *a = (struct ask){ .m = m, .r = r, .lane = -1, .began_ns = now_ns };
     a->moment = meta_stale_moment(m->stale);
     note_sent(a);

@@ -5,7 +5,8 @@
  * when store_http_health_ask() wants a new report.
  * Failure modes: if there is no answer in time, or it names another node or is no report of a node,
  * the node is reported as down, with a sentence. GET /health has a queue and a connection of its
- * own, so that a busy node is not taken for one that is down. */
+ * own, so that a busy node is not taken for one that is down. Nor is one whose report is late while
+ * it answers other requests. */
 #include "node/remote/impl.h"
 
 #include "common/base/cleanup.h"
@@ -129,12 +130,19 @@ static void health_set_locked(struct store_http *s, const struct store_health *h
         http_host_expire(s->host); /* Its requests were given time for a spin-up. */
 }
 
+static bool has_answered_others(const struct store_http *s)
+{
+    return http_host_received_bytes(s->host) != s->poll_received_bytes;
+}
+
 static void poll_done(struct http_request *r)
 {
     struct store_http *s = vs_container_of(r, struct store_http, poll);
     struct store_health h;
     bool heard = r->status != -EAGAIN && r->status != -ENOMEM && r->status != -ECANCELED;
 
+    if (r->status == -ETIMEDOUT && has_answered_others(s))
+        heard = false;
     if (heard)
         report_read(s, &h);
     VS_LOCK_SCOPE(&s->lock);
@@ -158,6 +166,7 @@ static void poll_send_locked(struct store_http *s)
     s->poll_again = false;
     s->polls_sent++;
     s->poll_ns = vs_now_ns(&vs_clock_system);
+    s->poll_received_bytes = http_host_received_bytes(s->host);
     s->poll = (struct http_request){
         .method = HTTP_GET,
         .path = NODE_HEALTH_PATH,

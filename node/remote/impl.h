@@ -38,7 +38,8 @@ struct store_http {
     bool poll_sent; /* whether a health request is in flight */
     /* whether another health request must follow as soon as this one is answered */
     bool poll_again;
-    int64_t poll_ns; /* when the last health request was sent */
+    int64_t poll_ns;              /* when the last health request was sent */
+    uint64_t poll_received_bytes; /* of `host` at that time */
     uint64_t polls_sent, polls_done;
     pthread_cond_t reported; /* signalled when polls_done has increased, or polling has ended */
     /* number of operations that are being answered without an HTTP request */
@@ -55,7 +56,7 @@ struct http_op {
     struct store_http *store;
     char path[STORE_HTTP_PATH_BYTES];
     char error_word[STORE_HTTP_WORD_BYTES];
-    struct http_header headers[6];
+    struct http_header headers[7];
     struct http_pick picks[7];
 };
 

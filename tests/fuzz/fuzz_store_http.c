@@ -149,6 +149,12 @@ void http_host_expire(struct http_host *h)
     (void)h;
 }
 
+uint64_t http_host_received_bytes(const struct http_host *h)
+{
+    (void)h;
+    return 0;
+}
+
 void http_client_cancel(struct http_request *r)
 {
     (void)r;

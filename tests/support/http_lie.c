@@ -19,6 +19,8 @@ static bool say_health(struct script_conn *c, struct http_lie *lie)
     char body[512];
     VS_LOCK_SCOPE(&lie->lock);
 
+    if (lie->is_health_late)
+        return true;
     snprintf(body, sizeof(body), http_lie_report, "up", "");
     if (lie->health[0] != '\0')
         memcpy(body, lie->health, sizeof(body));

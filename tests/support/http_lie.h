@@ -23,6 +23,7 @@ struct http_lie {
     const uint8_t *body;               /* behind it */
     size_t body_bytes;
     bool stall;                      /* keep silent afterwards; otherwise go on */
+    bool is_health_late;             /* /health gets no answer */
     bool close;                      /* close afterwards */
     unsigned requests;               /* for chunks and lists */
     char head[HTTP_SCRIPT_HEAD_MAX]; /* of the last of them */

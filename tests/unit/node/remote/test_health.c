@@ -155,6 +155,46 @@ static void a_node_with_a_bucket_has_time_for_as_long_as_it_reports(void **state
     assert_int_equal(get.status, -VS_EDOWN);
 }
 
+static void a_late_report_is_no_failure_while_other_answers_arrive(void **state)
+{
+    struct http_lie_rig *f = *state;
+    const struct store_http_config config = { .client = f->client,
+                                              .exec = f->exec,
+                                              .origin = http_script_origin(f->script),
+                                              .connect_timeout_ms = HANG_MS,
+                                              .get_timeout_ms = HANG_MS,
+                                              .health_timeout_ms = 500,
+                                              .health_ms = HTTP_LIE_HEALTH_MS };
+    static uint8_t dst[FRAG_BLOCK_BYTES];
+    struct store_health h;
+    int64_t end_ns;
+
+    chunk_store_stop(f->ss.s);
+    assert_int_equal(store_http_new(&f->ss.s, &config), 0);
+    wait_health(f, "");
+    http_lie_range(f, 0, FRAG_BLOCK_BYTES);
+    pthread_mutex_lock(&f->lie.lock);
+    f->lie.is_health_late = true;
+    pthread_mutex_unlock(&f->lie.lock);
+    end_ns = vs_now_ns(&vs_clock_system) + 3 * VS_NS_PER_MS * config.health_timeout_ms;
+    while (vs_now_ns(&vs_clock_system) < end_ns) {
+        struct store_get get = {
+            .key = sync_key(1), .bytes = sizeof(dst), .dst = dst, .done = wake_done
+        };
+
+        get_ended = (struct waiter)WAITER_INIT;
+        chunk_store_get(f->ss.s, &get);
+        waiter_wait(&get_ended);
+        chunk_store_health(f->ss.s, &h);
+        assert_int_equal(h.state, STORE_UP);
+    }
+    for (unsigned i = 0; i < HANG_MS && h.state == STORE_UP; i++) {
+        usleep(1000);
+        chunk_store_health(f->ss.s, &h);
+    }
+    assert_int_equal(h.state, STORE_DOWN);
+}
+
 static void health_of_a_silent_node_does_not_block(void **state)
 {
     struct http_lie_rig *f = *state;
@@ -190,6 +230,7 @@ int main(void)
         RULE(a_report_that_is_none_or_of_another_node_is_down),
         RULE(a_node_with_much_to_do_is_not_down),
         RULE(a_node_with_a_bucket_has_time_for_as_long_as_it_reports),
+        RULE(a_late_report_is_no_failure_while_other_answers_arrive),
         RULE(health_of_a_silent_node_does_not_block),
     };
 
