@@ -201,7 +201,7 @@ void trash_index_free(struct trash_index *x)
 
 static void note_yield(struct trash_index *x, const struct trash_record *t)
 {
-    uint64_t *next = &x->yields_next[t->size > NS_INLINE_BYTES_MAX];
+    uint64_t *next = &x->yields_next[!trash_is_in_metadata(t)];
 
     if (t->size == 0 || S_ISDIR(t->mode))
         return;

@@ -157,6 +157,11 @@ void trash_losses_fields(struct vs_fields *f, struct trash_loss losses[TRASH_LOS
 
 /* Say whether the record keeps a file or a version that users see in the trash. */
 bool trash_is_item(const struct trash_record *t);
+/* Say whether such a file or version is a small one that has no chunks. */
+static inline bool trash_is_in_metadata(const struct trash_record *t)
+{
+    return t->size <= NS_INLINE_BYTES_MAX && t->bytes == 0;
+}
 uint8_t trash_hold_of(const struct trash_state *s, const struct trash_record *t); /* trash_hold */
 const char *trash_hold_text(uint8_t hold);
 /* Add the record to the counters (+1), or take it out (-1). */

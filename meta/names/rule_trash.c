@@ -234,7 +234,7 @@ static bool purge_skips(const struct purge *p, const struct trash_record *t)
                                    ns_trash_inode(p->tx, t->ino).versions <= p->e->ino));
     if (p->e->flags == TRASH_OP_YIELD)
         return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
-               (t->kind == TRASH_REWRITTEN && t->size <= NS_INLINE_BYTES_MAX);
+               (t->kind == TRASH_REWRITTEN && trash_is_in_metadata(t));
     return is_needed_by_hold(p, t);
 }
 

@@ -57,7 +57,7 @@ int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct tr
 
 uint64_t ns_trash_small_bytes(const struct trash_record *t)
 {
-    return t != NULL && trash_is_item(t) && t->size <= NS_INLINE_BYTES_MAX ? t->size : 0;
+    return t != NULL && trash_is_item(t) && trash_is_in_metadata(t) ? t->size : 0;
 }
 
 static void count_small(struct ns_tx *tx, const struct trash_record *was,

@@ -7,9 +7,10 @@ from dataclasses import dataclass, field
 
 from host import HOUR_S, TICK_S, Host
 from machine import DAY_S, Violation
+from world import Dice
 
 LIBRARY, MIRROR, OUTSIDE = '/mnt/videos', '/mnt/usb', '/mnt/laptop'
-ALERT_COMMAND, ALERTS = '/var/etc/alert', '/var/alerts'
+ALERT_COMMAND, ALERTS, LISTING = '/var/etc/alert', '/var/alerts', '/var/trash.json'
 SPACE_CAUSES = {'node_full'}
 FOLDERS = ('archive', 'family', 'tv', 'downloads', 'camera', 'dashcam', 'studio', 'backups')
 SMALL_BYTES = 2000
@@ -38,8 +39,8 @@ def read(path):
 
 
 class Home:
-    def __init__(self, settings, dice):
-        self.settings, self.dice, self.record = settings, dice, Record()
+    def __init__(self, settings, seed):
+        self.settings, self.seed, self.dice, self.record = settings, seed, Dice(seed), Record()
         self.host = Host(settings)
         self.disks = [self.host.add_disk(f'disk{number}').path for number in range(1, 6)]
         self.host.add_disk('usb')
@@ -61,7 +62,7 @@ class Home:
 
     def say(self, text):
         if self.settings.verbose:
-            print(f'day {self.day}: {text}')
+            print(f'seed {self.seed}, day {self.day}: {text}')
 
     def run(self, *words):
         return self.host.run(list(words), self.settings.patience, hurry_after_s=self.settings.patience)
@@ -139,6 +140,14 @@ class Home:
         alerts, self.alerts_read = [json.loads(line) for line in lines[self.alerts_read:]], len(lines)
         return [alert['cause'] for alert in alerts if alert['state'] != 'ok' and alert['cause'] not in SPACE_CAUSES]
 
+    def say_alarms(self):
+        if not self.settings.verbose:
+            return
+        self.must('bash', '-c', f'vstackfs trash ls --json {LIBRARY} >{LISTING}')  # It is too long for must().
+        for entry in json.loads(read(LISTING))['entries']:
+            if 'alarm' in entry:
+                self.say(f'alarm: {json.dumps(entry)}')
+
     def check(self):
         """The owner ends each false alarm, so that the next one counts too."""
         if self.expects_alarm:
@@ -148,6 +157,7 @@ class Home:
             self.record.false_alarms.append(f'day {self.day}, after {", ".join(self.done_today)}: {faults[0]["title"]} '
                                             f'({faults[0].get("place")}). {faults[0].get("consequence")}')
             self.say(self.record.false_alarms[-1])
+            self.say_alarms()
             self.must('vstackfs', 'trash', 'release')
 
     def run_mirror(self):

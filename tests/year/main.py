@@ -21,7 +21,6 @@ import machine
 import sandbox
 from disasters import DISASTERS
 from home import Home, Record, read
-from world import Dice
 from year import Year
 
 SYSTEM = os.path.dirname(os.path.abspath(machine.__file__))
@@ -30,7 +29,7 @@ DAYS_MIN, LIMIT_S_PER_DAY = 45, 20
 
 def run_in_sandbox(settings, seed):
     settings.programs, settings.clock_library = sandbox.PROGRAMS, sandbox.PRELOAD
-    home = Home(settings, Dice(seed))
+    home = Home(settings, seed)
     try:
         Year(home, DISASTERS[seed % len(DISASTERS)]).live()
     except Exception:

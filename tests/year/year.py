@@ -108,6 +108,7 @@ class Year:
         if record.is_caught and home.settings.has_mirror:
             self.check_mirror_has(path for path in lost if path.endswith('.mkv'))
         others = {path: read(path) for path in files_below(activities.FAMILY, '.mkv') if path not in lost}
+        home.say_alarms()
         if undo := home.remedy('undo'):
             home.say(home.run(*(word for word in undo if word != '--dry-run')).output)
         wrong = [path for path, data in (others | lost).items() if not os.path.exists(path) or read(path) != data]

@@ -26,6 +26,8 @@ struct held_file {
     struct file_version rejected;   /* the file under its name that does not */
     /* The last search has found the substitute in its own directory, with the same SHA-256. */
     bool has_twin_beside;
+    bool is_replaced;                  /* The substitute has taken its place. */
+    struct ns_time substitute_changed; /* ctime of the substitute */
 };
 
 struct held_files {
@@ -50,6 +52,8 @@ struct held_file *held_files_find(const struct held_files *l, uint64_t seq);
 
 /* Check the known substitutes, and the files that have the names of lost ones now. */
 int held_search_successors(struct held_files *l);
+/* The same, only for the files with an alarm. It can end an alarm, but begins none. */
+int held_search_alarm_successors(struct held_files *l);
 /* Walk the library for the content that is still lost. */
 int held_search_library(struct held_files *l);
 /* Set `is_superseded`, so that a remedy goes back to the loss of the last copy, and no further. */

@@ -19,6 +19,7 @@ static void set_substitute(struct held_file *f, const struct ns_attr *file)
 {
     f->held.fate = TRASH_FATE_REACHABLE;
     f->substitute = (struct file_version){ file->ino, file->version };
+    f->substitute_changed = file->ctime;
 }
 
 static bool is_version(struct file_version v, const struct ns_attr *file)
@@ -45,7 +46,7 @@ static int check_substitute(struct held_files *l, struct held_file *f)
         return r;
     if (r == -ENOENT || q.attr.nlink == 0 || !is_version(f->substitute, &q.attr)) {
         f->held.fate = TRASH_FATE_LOST;
-        f->has_twin_beside = false;
+        f->has_twin_beside = f->is_replaced = false;
     }
     return 0;
 }
@@ -95,16 +96,27 @@ static int check_successor(struct held_files *l, struct held_file *f)
     if (r < 0)
         return r == -ENOENT ? 0 : r;
     if (trash_judge_is_being_written(l->fs, file.ino)) {
-        if (is_recent && !f->held.is_alarm)
+        if (is_recent && !f->held.is_alarm && f->held.fate == TRASH_FATE_LOST)
             f->held.fate = TRASH_FATE_REPLACING;
         return 0;
     }
     r = is_version(f->rejected, &file) ? 0 : is_substitute(l, f, &file);
-    if (r > 0)
+    if (r > 0) {
         set_substitute(f, &file);
-    else if (r == 0)
+        f->is_replaced = true;
+        f->has_twin_beside = false;
+    } else if (r == 0) {
         f->rejected = (struct file_version){ file.ino, file.version };
+    }
     return 0;
+}
+
+/* For the many files of a mass change, one walk is cheaper. */
+static bool needs_successor(const struct held_file *f)
+{
+    const bool is_only_elsewhere = f->held.fate == TRASH_FATE_REACHABLE && !f->is_replaced;
+
+    return !f->held.is_mass && (f->held.fate == TRASH_FATE_LOST || is_only_elsewhere);
 }
 
 int held_search_successors(struct held_files *l)
@@ -120,10 +132,19 @@ int held_search_successors(struct held_files *l)
             f->held.fate = TRASH_FATE_LOST;
         if (f->held.fate == TRASH_FATE_REACHABLE)
             r = check_substitute(l, f);
-        /* For the many files of a mass change, one walk is cheaper. */
-        if (r == 0 && f->held.fate == TRASH_FATE_LOST && !f->held.is_mass)
+        if (r == 0 && needs_successor(f))
             r = check_successor(l, f);
     }
+    return r;
+}
+
+int held_search_alarm_successors(struct held_files *l)
+{
+    int r = 0;
+
+    for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++)
+        if (l->v[n]->is_alarm && needs_successor(held_file_at(l, n)))
+            r = check_successor(l, held_file_at(l, n));
     return r;
 }
 

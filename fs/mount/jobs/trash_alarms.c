@@ -54,6 +54,24 @@ void trash_alarms_free(struct trash_alarms *a)
 
 /* ---- the result ---- */
 
+/* Under a->lock. The alarm for an interrupted copy must end with the copy, also in a library whose
+ * search is slow. */
+static int reuse_result(struct trash_alarms *a)
+{
+    struct held_files *l = &a->files;
+    int r;
+
+    if (a->result.files == 0 || a->result.cause == TRASH_HOLD_MASS)
+        return 0;
+    r = held_search_alarm_successors(l);
+    if (r < 0)
+        return r;
+    held_search_later_alarms(l);
+    VS_LOCK_SCOPE(&a->result_lock);
+    trash_alarm_decide(l->v, l->count, &a->result);
+    return 0;
+}
+
 /* Under a->lock. Returns 1 if it has computed a result, and 0 if it reuses the last one. */
 static int refresh(struct trash_alarms *a, enum trash_alarms_age age)
 {
@@ -66,7 +84,7 @@ static int refresh(struct trash_alarms *a, enum trash_alarms_age age)
     if (r < 0)
         return r;
     if (age == TRASH_ALARMS_RECENT && state.held_files > 0 && began_ns < a->reuse_until_ns)
-        return 0;
+        return reuse_result(a);
     r = held_files_update(l, &state);
     if (r == 0)
         r = held_search_successors(l);
@@ -157,7 +175,7 @@ int trash_alarms_note_release(struct trash_alarms *a, const char *folder)
     return r < 0 ? r : 0;
 }
 
-/* ---- the end of a mass change ---- */
+/* ---- changes that have proved harmless ---- */
 
 /* After a recent deletion more may follow: `rm -r` may not have reached the twins yet. */
 static bool is_mass_harmless(const struct held_files *l)
@@ -172,41 +190,77 @@ static bool is_mass_harmless(const struct held_files *l)
     return l->state.hold_from == TRASH_FROM_MASS && l->count == l->state.held_files;
 }
 
-/* The same directory, and so the same policy, has a file with the same SHA-256. The duplicate still
- * gets the full retention. */
+static bool is_held_only_as_mass(const struct trash_held *h)
+{
+    return h->is_mass && !h->is_policy && !h->is_damaged;
+}
+
+/* The same directory, and so the same policy, has a file with the same SHA-256. */
+static bool is_releasable(const struct held_file *f)
+{
+    return is_held_only_as_mass(&f->held) && f->held.fate == TRASH_FATE_REACHABLE &&
+           f->has_twin_beside;
+}
+
+/* The duplicate still gets the full retention. */
 static int release_duplicate(struct held_files *l, const struct held_file *f)
 {
-    VS_ASSERT(f->held.fate == TRASH_FATE_REACHABLE && f->has_twin_beside);
-    VS_ASSERT(!f->held.is_policy && !f->held.is_damaged && !f->held.is_alarm);
+    VS_ASSERT(is_releasable(f) && !f->held.is_alarm);
     return change(l, trash_op_release(f->held.seq));
 }
 
-void trash_alarms_end_harmless_mass(struct trash_alarms *a)
+/* Its files stay held, but raise no alarm any more. Otherwise the duplicates would turn into a mass
+ * loss as their twins are edited over the months, and its remedy would undo all those months. */
+static void end_harmless_mass(struct held_files *l)
 {
-    struct held_files *l = &a->files;
-    VS_LOCK_SCOPE(&a->lock);
     uint64_t released = 0;
     int r = 0;
 
-    if (refresh(a, TRASH_ALARMS_RECENT) <= 0 || !is_mass_harmless(l))
-        return;
-    /* Without the duplicates, the ordinary deletions beside them would look like the mass change.
-     */
-    for (size_t n = 0; r == 0 && n < l->count; n++)
-        if (l->v[n]->is_mass && l->v[n]->fate == TRASH_FATE_LOST)
-            r = mark_expected(l, held_file_at(l, n));
-    if (r == 0)
-        r = change(l, trash_op_end_mass(l->state.held_files));
     for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++) {
-        const struct held_file *f = held_file_at(l, n);
-        const bool has_other_hold = f->held.is_policy || f->held.is_damaged;
+        struct held_file *f = held_file_at(l, n);
+        const bool may_alarm =
+            f->held.fate == TRASH_FATE_LOST || f->held.fate == TRASH_FATE_REACHABLE;
 
-        if (has_other_hold || f->held.fate != TRASH_FATE_REACHABLE || !f->has_twin_beside)
+        if (is_held_only_as_mass(&f->held) && may_alarm && !is_releasable(f))
+            r = mark_expected(l, f);
+    }
+    if (r < 0 || l->is_stopping)
+        return;
+    r = change(l, trash_op_end_mass(l->state.held_files));
+    for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++) {
+        if (!is_releasable(held_file_at(l, n)))
             continue;
-        r = release_duplicate(l, f);
+        r = release_duplicate(l, held_file_at(l, n));
         released += r == 0;
     }
     if (released > 0)
         vs_info("trash: %llu held files have equal ones in their directories -> released",
                 (unsigned long long)released);
+}
+
+/* Once a good replacement has settled, its own loss would raise the alarm, and its edits must not.
+ */
+static int expect_replaced_files(struct held_files *l)
+{
+    int r = 0;
+
+    for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++) {
+        struct held_file *f = held_file_at(l, n);
+
+        if (f->held.fate == TRASH_FATE_REACHABLE && f->is_replaced &&
+            trash_has_passed(f->substitute_changed, vsfs_now(l->fs), TRASH_SETTLE_S))
+            r = mark_expected(l, f);
+    }
+    return r;
+}
+
+void trash_alarms_settle(struct trash_alarms *a)
+{
+    struct held_files *l = &a->files;
+    VS_LOCK_SCOPE(&a->lock);
+
+    if (refresh(a, TRASH_ALARMS_RECENT) <= 0 || expect_replaced_files(l) < 0)
+        return;
+    if (is_mass_harmless(l))
+        end_harmless_mass(l);
 }

@@ -26,8 +26,9 @@ bool trash_alarms_include(struct trash_alarms *a, uint64_t seq);
 /* The owner is about to release the files below `folder`. That is also consent to the loss of the
  * same bytes elsewhere, which stay held. */
 int trash_alarms_note_release(struct trash_alarms *a, const char *folder);
-/* If a mass change has lost nothing or was undone, stop holding further changes of its subtree, and
- * release the duplicates that it has replaced. What fails is left to the next call. */
-void trash_alarms_end_harmless_mass(struct trash_alarms *a);
+/* Record which changes have proved harmless, so that they raise no alarm later. If that is a mass
+ * change, stop holding further changes of its subtree, and release the duplicates that it has
+ * replaced. What fails is left to the next call. */
+void trash_alarms_settle(struct trash_alarms *a);
 
 #endif

@@ -12,6 +12,7 @@
 #include "fs/mount/jobs/trash_expiry.h"
 #include "fs/mount/jobs/trash_judge.h"
 #include "fs/mount/jobs/trash_yield.h"
+#include "fs/mount/jobs/yield_debt.h"
 #include "meta/client/trash_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/store_domains.h"
@@ -21,13 +22,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define GATHER_NS  (200 * VS_NS_PER_MS) /* replacements are judged together */
-#define RETRY_NS   (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
-#define POLL_NS    (20 * VS_NS_PER_MS)
-#define REFRESH_NS (500 * VS_NS_PER_MS)
+#define GATHER_NS    (200 * VS_NS_PER_MS) /* replacements are judged together */
+#define RETRY_NS     (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
+#define POLL_NS      (20 * VS_NS_PER_MS)
+#define DEBT_POLL_NS (200 * VS_NS_PER_MS)
+#define REFRESH_NS   (500 * VS_NS_PER_MS)
 /* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
-#define SETTLE_NS  (3 * VS_NS_PER_S)
-#define COLLECT_NS (60 * VS_NS_PER_S)
+#define SETTLE_NS    (3 * VS_NS_PER_S)
+#define COLLECT_NS   (60 * VS_NS_PER_S)
 
 struct trash_keeper {
     struct vsfs *fs;
@@ -49,6 +51,7 @@ struct trash_keeper {
     bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
     bool has_query;
+    struct yield_debt debt; /* Only the worker changes it. */
 };
 
 static void schedule(struct trash_keeper *k, int64_t delay_ns)
@@ -74,7 +77,7 @@ struct space {
     uint64_t free_bytes, machine;
     uint64_t wanted_bytes;       /* below this the trash yields; below half of it uploads wait */
     uint64_t file_bytes_per_100; /* so much must be deleted to free 100 bytes there */
-    uint64_t total_bytes;
+    uint64_t total_bytes, device;
 };
 
 static int space_cmp(const void *a, const void *b)
@@ -135,8 +138,9 @@ static struct space space_find(struct store_set *set)
         s = &best[index_of(domain, &domain_count, store_domain(&set->entries[i], i))];
         if (h.free_bytes < s->free_bytes)
             continue;
-        *s = (struct space){ h.free_bytes, h.machine, 2 * nodes_report_full_bytes(h.total_bytes), 0,
-                             h.total_bytes };
+        *s =
+            (struct space){ h.free_bytes,  h.machine, 2 * nodes_report_full_bytes(h.total_bytes), 0,
+                            h.total_bytes, h.device };
         s->wanted_bytes = s->wanted_bytes < h.total_bytes / 4 ? s->wanted_bytes : h.total_bytes / 4;
     }
     if (red.kind == VS_RED_NONE || needed == 0 || domain_count == 0)
@@ -181,7 +185,91 @@ static uint64_t space_poll(struct trash_keeper *k, struct space *space)
     collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
     (void)vs_worker_sleep(&k->worker, POLL_NS);
     *space = space_refresh(k->fs);
-    return space->free_bytes > before ? space->free_bytes - before : 0;
+    if (space->free_bytes <= before)
+        return 0;
+    VS_LOCK_SCOPE(&k->lock);
+    k->debt.gained_bytes += space->free_bytes - before;
+    return space->free_bytes - before;
+}
+
+/* Return the capacity of a file system (yield_debt.h). *ret_node is one of its nodes, or NULL if
+ * none is up. */
+static uint64_t device_capacity(struct store_set *set, uint64_t device, const char **ret_node)
+{
+    uint64_t free_bytes = 0, payload_bytes = 0;
+
+    *ret_node = NULL;
+    for (unsigned i = 0; i < set->count; i++) {
+        struct store_health h;
+
+        store_set_health(set, i, &h);
+        if (h.state == STORE_DOWN || h.device != device || store_set_is_removed(set, i))
+            continue;
+        *ret_node = set->entries[i].name;
+        free_bytes = h.free_bytes > free_bytes ? h.free_bytes : free_bytes;
+        payload_bytes += h.payload_bytes;
+    }
+    return free_bytes + payload_bytes;
+}
+
+/* A debt matters only while space is low. */
+static enum yield_debt_state debt_judge(struct trash_keeper *k, const struct space *space,
+                                        const char **ret_node)
+{
+    struct yield_debt debt;
+    uint64_t capacity_bytes;
+
+    pthread_mutex_lock(&k->lock);
+    debt = k->debt;
+    pthread_mutex_unlock(&k->lock);
+    if (debt.owed_bytes == 0 || space->free_bytes >= space->wanted_bytes)
+        return YIELD_DEBT_PAID;
+    capacity_bytes = device_capacity(&k->fs->stores, debt.device, ret_node);
+    if (*ret_node == NULL)
+        return YIELD_DEBT_PAID;
+    return yield_debt_judge(&debt, capacity_bytes, vs_uptime_s());
+}
+
+/* Forget a debt in time, or what other programs write later would make it look unpaid. */
+static void debt_forget_if_paid(struct trash_keeper *k, const struct space *space)
+{
+    const bool is_space_low = space->free_bytes < space->wanted_bytes;
+    uint64_t capacity_bytes;
+    const char *node;
+
+    if (k->debt.owed_bytes == 0)
+        return;
+    capacity_bytes = device_capacity(&k->fs->stores, k->debt.device, &node);
+    if (is_space_low && !yield_debt_can_be_forgotten(&k->debt, capacity_bytes, vs_uptime_s()))
+        return;
+    VS_LOCK_SCOPE(&k->lock);
+    k->debt = (struct yield_debt){ .owed_bytes = 0 };
+}
+
+/* Wait for space that is on its way, as long as an upload needs it. Returns the state then. */
+static enum yield_debt_state debt_await(struct trash_keeper *k, struct space *space)
+{
+    const char *node;
+    enum yield_debt_state state = debt_judge(k, space, &node);
+
+    while (state == YIELD_DEBT_PENDING && has_waiting_chunk(k) && !k->is_stopping) {
+        (void)vs_worker_sleep(&k->worker, DEBT_POLL_NS);
+        (void)space_poll(k, space);
+        state = debt_judge(k, space, &node);
+    }
+    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, false);
+    return state;
+}
+
+const char *trash_keeper_node_keeping_space(struct trash_keeper *k)
+{
+    const char *node = NULL;
+    struct space space;
+
+    if (k == NULL || k->is_unused)
+        return NULL;
+    space = space_find(&k->fs->stores);
+    return debt_judge(k, &space, &node) == YIELD_DEBT_OVERDUE ? node : NULL;
 }
 
 /* Wait until the files that are already deleted are collected, and update `space`. With many small
@@ -234,8 +322,10 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
     const bool can_yield = s->bytes > s->held_bytes;
     const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused;
     struct space space = space_find(&k->fs->stores);
-    uint64_t wanted, freed;
+    uint64_t wanted, freed, capacity_bytes;
+    const char *node;
 
+    debt_forget_if_paid(k, &space);
     if (!is_wanted || (!can_yield && !k->is_settling) ||
         (space.free_bytes >= space.wanted_bytes && !is_refused))
         return false;
@@ -247,7 +337,11 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
     /* While garbage collection is stopped, purging frees nothing. */
     if (meta_call(k->fs->meta, &req) < 0 || req.stats.brake[0] != '\0')
         return false;
-    VS_ASSERT(space.free_bytes < space.wanted_bytes);
+    if (debt_await(k, &space) != YIELD_DEBT_PAID)
+        return false;
+    if (space.free_bytes >= space.wanted_bytes)
+        return true;
+    capacity_bytes = device_capacity(&k->fs->stores, space.device, &node);
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
     freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
@@ -255,6 +349,9 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         return k->is_settling;
     }
     freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
+    pthread_mutex_lock(&k->lock);
+    yield_debt_add(&k->debt, space.device, capacity_bytes, freed, vs_uptime_s());
+    pthread_mutex_unlock(&k->lock);
     (void)space_await(k, space, freed / 2);
     k->is_settling = true;
     return true;
@@ -350,7 +447,7 @@ static void keeper_judge(struct trash_keeper *k)
 static void keeper_round(struct trash_keeper *k, bool is_refused)
 {
     struct trash_state s;
-    bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed;
+    bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed, is_expiry_due;
 
     if (is_used)
         k->is_unused = s.days == 0 && s.files == 0;
@@ -364,9 +461,10 @@ static void keeper_round(struct trash_keeper *k, bool is_refused)
         return;
     trash_yield_small(&k->yield, &s);
     keeper_judge(k);
-    if (s.hold_from == TRASH_FROM_MASS)
-        trash_alarms_end_harmless_mass(k->fs->trash_alarms);
-    if (vs_uptime_s() >= k->expiry_s || s.days == 0) {
+    is_expiry_due = vs_uptime_s() >= k->expiry_s || s.days == 0;
+    if (s.hold_from == TRASH_FROM_MASS || (s.held_files > 0 && is_expiry_due))
+        trash_alarms_settle(k->fs->trash_alarms);
+    if (is_expiry_due) {
         k->expiry_s = vs_uptime_s() + TRASH_KEEPER_INTERVAL_S / 2;
         (void)trash_keeper_redate(k->fs, false);
         trash_expiry_run(&k->expiry, &s);

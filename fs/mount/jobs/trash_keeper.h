@@ -35,6 +35,10 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket);
 /* Say whether a file of this size can be stored without making the trash yield. This blocks. */
 bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes);
 
+/* Return the name of a node on which the trash has yielded in vain, and for which it therefore no
+ * longer yields; or NULL. This does not wait. */
+const char *trash_keeper_node_keeping_space(struct trash_keeper *k);
+
 /* See trash_expiry_running_s(). This blocks. */
 int64_t trash_keeper_running_s(struct trash_keeper *k);
 /* Correct the times of the log if the clock has returned from the future, or if the user has

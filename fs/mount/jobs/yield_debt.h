@@ -1,0 +1,46 @@
+/* yield_debt: follows the space for which the trash has yielded, so that it does not yield for the
+ * same space again. btrfs and ZFS free it only at their next commit, and never under a snapshot.
+ *
+ * The *capacity* of a file system is its free space plus the fragments on it. Uploads leave it as
+ * it is, and so do deletions once their space has arrived. Other programs lower it too, so the
+ * space counts as missing only if nobody has seen the free space grow either.
+ *
+ * Pure. */
+#ifndef VS_FS_MOUNT_JOBS_YIELD_DEBT_H
+#define VS_FS_MOUNT_JOBS_YIELD_DEBT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Less can be hidden by the headers of new fragments. */
+#define YIELD_DEBT_BYTES_MIN        (UINT64_C(8) << 20)
+/* btrfs counts a write only when it reaches the disk, so uploads in progress inflate the capacity.
+ * They can hide a debt below this. */
+#define YIELD_DEBT_MEASURABLE_BYTES (UINT64_C(128) << 20)
+#define YIELD_DEBT_ARRIVAL_S        60 /* two commits of btrfs */
+
+/* Zeroed: nothing is owed. */
+struct yield_debt {
+    uint64_t device;         /* the file system that was low on space */
+    uint64_t capacity_bytes; /* before the first yield */
+    uint64_t owed_bytes;     /* what the yields should free there */
+    uint64_t gained_bytes;   /* sum of the increases of the free space that were seen */
+    int64_t yielded_s;       /* of the last yield, by a monotonic clock */
+};
+
+enum yield_debt_state {
+    YIELD_DEBT_PAID,    /* The trash may yield. */
+    YIELD_DEBT_PENDING, /* Its space may still be on its way. */
+    YIELD_DEBT_OVERDUE,
+};
+
+/* For these two, `capacity_bytes` is that of d->device now. */
+bool yield_debt_can_be_forgotten(const struct yield_debt *d, uint64_t capacity_bytes,
+                                 int64_t now_s);
+enum yield_debt_state yield_debt_judge(const struct yield_debt *d, uint64_t capacity_bytes,
+                                       int64_t now_s);
+/* The trash has yielded for `bytes` on a file system, which had this capacity just before. */
+void yield_debt_add(struct yield_debt *d, uint64_t device, uint64_t capacity_bytes, uint64_t bytes,
+                    int64_t now_s);
+
+#endif
