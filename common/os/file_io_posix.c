@@ -40,6 +40,12 @@ struct posix_file {
     int fd;
 };
 
+/* To a store, a quota that is used up is a full disk. */
+static int last_error(void)
+{
+    return errno == EDQUOT ? -ENOSPC : -errno;
+}
+
 static int io_dir_fd(const struct vs_io *io)
 {
     return vs_container_of(io, struct posix_io, io)->dir_fd;
@@ -83,7 +89,7 @@ static int posix_open(struct vs_io *io, const char *name, unsigned how, struct v
         fd = open_noatime(io_dir_fd(io), name, flags);
     while (fd < 0 && errno == EINTR);
     if (fd < 0) {
-        int r = -errno;
+        int r = last_error();
 
         free(f);
         return r;
@@ -124,7 +130,7 @@ static int64_t pread_all(struct vs_file *f, void *dst, size_t len, uint64_t offs
         if (n < 0 && errno == EINTR)
             continue;
         if (n < 0)
-            return -errno;
+            return last_error();
         if (n == 0)
             break;
         done += (size_t)n;
@@ -181,7 +187,7 @@ static int posix_pwritev(struct vs_file *f, const struct iovec *iov, int iovcnt,
         if (n < 0 && errno == EINTR)
             continue;
         if (n < 0)
-            return -errno;
+            return last_error();
         if (n == 0)
             return -EIO;
         offset += (uint64_t)n;
@@ -192,7 +198,7 @@ static int posix_pwritev(struct vs_file *f, const struct iovec *iov, int iovcnt,
 
 static int posix_fdatasync(struct vs_file *f)
 {
-    return fdatasync(file_fd(f)) < 0 ? -errno : 0;
+    return fdatasync(file_fd(f)) < 0 ? last_error() : 0;
 }
 
 static int do_fallocate(struct vs_file *f, int mode, uint64_t offset, uint64_t len)
@@ -204,7 +210,7 @@ static int do_fallocate(struct vs_file *f, int mode, uint64_t offset, uint64_t l
     while (r < 0 && errno == EINTR);
     if (r == 0)
         return 0;
-    return errno == ENOSYS ? -EOPNOTSUPP : -errno;
+    return errno == ENOSYS ? -EOPNOTSUPP : last_error();
 }
 
 static int posix_allocate(struct vs_file *f, uint64_t offset, uint64_t len)
@@ -224,7 +230,7 @@ static int posix_truncate(struct vs_file *f, uint64_t file_bytes)
     do
         r = ftruncate(file_fd(f), (off_t)file_bytes);
     while (r < 0 && errno == EINTR);
-    return r < 0 ? -errno : 0;
+    return r < 0 ? last_error() : 0;
 }
 
 static int posix_size(struct vs_file *f, uint64_t *ret_bytes)
@@ -232,7 +238,7 @@ static int posix_size(struct vs_file *f, uint64_t *ret_bytes)
     struct stat st;
 
     if (fstat(file_fd(f), &st) < 0)
-        return -errno;
+        return last_error();
     *ret_bytes = (uint64_t)st.st_size;
     return 0;
 }
@@ -242,7 +248,7 @@ static int posix_linked(struct vs_file *f)
     struct stat st, dir_st;
 
     if (fstat(file_fd(f), &st) < 0 || fstat(io_dir_fd(f->io), &dir_st) < 0)
-        return -errno;
+        return last_error();
     return st.st_nlink > 0 && dir_st.st_nlink > 0;
 }
 
@@ -257,19 +263,19 @@ static int posix_unlink(struct vs_io *io, const char *name)
 {
     if (io_is_read_only(io))
         return -EROFS;
-    return unlinkat(io_dir_fd(io), name, 0) < 0 ? -errno : 0;
+    return unlinkat(io_dir_fd(io), name, 0) < 0 ? last_error() : 0;
 }
 
 static int posix_rename(struct vs_io *io, const char *from, const char *to)
 {
     if (io_is_read_only(io))
         return -EROFS;
-    return renameat(io_dir_fd(io), from, io_dir_fd(io), to) < 0 ? -errno : 0;
+    return renameat(io_dir_fd(io), from, io_dir_fd(io), to) < 0 ? last_error() : 0;
 }
 
 static int posix_sync_dir(struct vs_io *io)
 {
-    return fsync(io_dir_fd(io)) < 0 ? -errno : 0;
+    return fsync(io_dir_fd(io)) < 0 ? last_error() : 0;
 }
 
 static int list_entries(struct vs_io *io, DIR *dir, vs_io_list_fn *fn, void *arg)
@@ -282,14 +288,14 @@ static int list_entries(struct vs_io *io, DIR *dir, vs_io_list_fn *fn, void *arg
         errno = 0;
         entry = readdir(dir);
         if (entry == NULL)
-            return -errno;
+            return last_error();
         if (strlen(entry->d_name) > VS_IO_NAME_BYTES_MAX || entry->d_type == DT_DIR)
             continue;
         if (fstatat(io_dir_fd(io), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
             /* another process unlinked the file after readdir() had returned it */
             if (errno == ENOENT)
                 continue;
-            return -errno;
+            return last_error();
         }
         if (!S_ISREG(st.st_mode))
             continue;
@@ -308,10 +314,10 @@ static int posix_list(struct vs_io *io, vs_io_list_fn *fn, void *arg)
      * opens the directory again. */
     fd = openat(io_dir_fd(io), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
-        return -errno;
+        return last_error();
     dir = fdopendir(fd);
     if (dir == NULL) {
-        r = -errno;
+        r = last_error();
         close(fd);
         return r;
     }
@@ -326,7 +332,7 @@ static int posix_space(struct vs_io *io, struct vs_io_space *ret)
     struct statfs vfs;
 
     if (fstatfs(p->dir_fd, &vfs) < 0)
-        return -errno;
+        return last_error();
     VS_LOCK_SCOPE(&p->lock);
     if (p->device.disks.count == 0)
         device_identify(p->dir_fd, &p->device);
@@ -385,7 +391,7 @@ int vs_io_posix_new(struct vs_io **ret, const char *path)
     *p = (struct posix_io){ .io.ops = &posix_ops, .lock = PTHREAD_MUTEX_INITIALIZER };
     p->dir_fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (p->dir_fd < 0) {
-        int r = -errno;
+        int r = last_error();
 
         free(p);
         return r;

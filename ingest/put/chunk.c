@@ -111,8 +111,12 @@ static int choose_despite_refusals(struct up_chunk *c, struct up_candidate store
 {
     VS_LOCK_SCOPE(&c->env->lock);
 
-    for (unsigned i = 0; i < count; i++)
+    for (unsigned i = 0; i < count; i++) {
         stores[i].full = node_set_has(&c->full, i);
+        /* A disk does not report its reserve, but lets the metadata use it. */
+        if (c->session->is_metadata && stores[i].place != VS_PLACE_BUCKET)
+            stores[i].free_bytes += c->stored_bytes + UP_RECORD_EXTRA_BYTES * 2;
+    }
     return up_chunk_is_wanted(c) ? up_disks_choose_locked(c, stores, count, ret) : -ECANCELED;
 }
 

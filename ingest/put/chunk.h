@@ -88,7 +88,7 @@ struct up_attempt {
     struct frag_note note;
     struct place_frag frag[VS_EC_N_MAX];
     enum up_put_state state[VS_EC_N_MAX];
-    int64_t asked_ns;
+    int64_t asked_ns, asked_lost_ns; /* the latter: vs_lost_ns() at that time */
     struct vs_job job;
     struct up_put put[]; /* one for each of the place.count fragments */
 };

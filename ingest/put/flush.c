@@ -38,7 +38,7 @@ static void finish_locked(struct upload *u, int status)
 static bool is_inline(const struct upload *u)
 {
     return u->allow_inline && u->chunk_count == 0 && u->end > u->window_from &&
-           u->end - u->window_from <= NS_INLINE_BYTES_MAX;
+           u->end - u->window_from <= u->inline_bytes_max;
 }
 
 _Static_assert(UPLOAD_SMALL_BYTES >= NS_INLINE_BYTES_MAX, "a small file is in one piece");

@@ -35,6 +35,7 @@ struct upload {
     uint64_t ino, start;
     uint32_t chunk_seq;
     bool live_cut, allow_inline, is_one_chunk;
+    uint32_t inline_bytes_max;
     uint16_t name_bytes;
     char name[FRAG_NAME_BYTES_MAX];
     /* under env->lock */

@@ -8,6 +8,7 @@
  * counted; fragments of a superseded generation that became durable are deleted. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/os/lost_time.h"
 #include "ingest/put/chunk.h"
 
 #include <stdlib.h>
@@ -260,6 +261,7 @@ void up_attempt_put_ref_locked(struct up_chunk *c)
     a->chunk = c;
     a->refs += 1 + a->place.count;
     a->asked_ns = upload_now_ns(a->env);
+    a->asked_lost_ns = vs_lost_ns();
     a->note.session = a->session->number;
     upload_session_user_locked(a->session);
     upload_object_locked(a->env);
@@ -274,6 +276,7 @@ void up_attempt_put_ref_locked(struct up_chunk *c)
                                      .bytes = a->fragment_bytes,
                                      .known_crc = &a->frag[i].table_crc,
                                      .ticket = upload_session_ticket_locked(a->session, &c->id),
+                                     .is_metadata = a->session->is_metadata,
                                      .done = put_done };
         memcpy(p->req.sha256, a->frag[i].sha256, sizeof(p->req.sha256));
     }

@@ -244,6 +244,7 @@ static void copy_put_one(struct segment_copy *c, struct copy_item *item, unsigne
                                  .data = item->payload.data,
                                  .bytes = item->payload.len,
                                  .ticket = item->ticket,
+                                 .is_metadata = c->session->is_metadata,
                                  .done = copy_put_done };
     memcpy(p->req.sha256, item->sha256, sizeof(p->req.sha256));
     if (store != NULL) {

@@ -29,6 +29,8 @@ int upload_new(struct upload **ret, struct upload_env *env, const struct upload_
     u->chunk_seq = config->chunk_seq;
     u->live_cut = config->live_cut && config->offset == 0;
     u->allow_inline = config->allow_inline;
+    u->inline_bytes_max =
+        config->inline_bytes_max > 0 ? config->inline_bytes_max : NS_INLINE_BYTES_MAX;
     u->is_one_chunk = config->is_one_chunk;
     u->name_bytes =
         (uint16_t)(config->name_len < sizeof(u->name) ? config->name_len : sizeof(u->name));

@@ -96,8 +96,9 @@ struct upload_config {
     uint64_t offset;    /* file offset of the first byte */
     uint32_t chunk_seq; /* position of the first chunk in its file, a hint for the notes */
     bool live_cut;      /* for offset 0 of a new file: look for keyframes while the bytes arrive */
-    bool allow_inline;  /* keep up to NS_INLINE_BYTES_MAX bytes in memory until the flush */
-    bool is_one_chunk;  /* there is a single append, of at most 8 MiB, and it is not cut */
+    bool allow_inline;  /* keep a small file in memory until the flush */
+    uint32_t inline_bytes_max; /* of such a file, at most NS_INLINE_BYTES_MAX; 0 means that */
+    bool is_one_chunk;         /* there is a single append, of at most 8 MiB, and it is not cut */
 };
 
 int upload_new(struct upload **ret, struct upload_env *env, const struct upload_config *config);

@@ -7,6 +7,7 @@
  * wait, and fail after UP_STALL_MS, unless they wait for buckets that take puts. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/os/lost_time.h"
 #include "common/os/min_timeout.h"
 #include "ingest/put/chunk.h"
 
@@ -37,7 +38,8 @@ static struct node_set overdue_locked(struct up_chunk *c, int64_t now_ns)
 static void check_chunk_locked(struct up_chunk *c, const struct up_candidate looked[UP_STORES_MAX],
                                unsigned count)
 {
-    int64_t now_ns = upload_now_ns(c->env);
+    /* No store is to blame for the time in which this process could not send or receive. */
+    int64_t now_ns = upload_now_ns(c->env) - (vs_lost_ns() - c->attempt->asked_lost_ns);
     struct node_set overdue = overdue_locked(c, now_ns), left_out = c->left_out;
     struct up_candidate stores[UP_STORES_MAX];
     struct up_placement place;

@@ -17,13 +17,14 @@
 #define FORMAT_OLDEST 1u
 #define FORMAT_NEWEST (NS_RULES + 1u)
 
-#define FORMAT_1_K_MAX    8   /* data fragments of a chunk in format 1 */
-#define FORMAT_MANY_NODES 4u  /* the first with more than NS_NODES_FORMAT_3_MAX nodes */
-#define FORMAT_CRC64      7u  /* the first in which a register may have a CRC-64 as a digest */
-#define FORMAT_FENCE      8u  /* the first with the entry NS_E_FENCE */
-#define FORMAT_DOWNLOADS  9u  /* the first with NS_SWAP_REPACK, and an inbox that only adds */
-#define FORMAT_STORE_ID   10u /* the first whose nodes refuse the programs before version 1.2 */
-#define FORMAT_REPAIR     10u /* the first in which a repack may follow another */
+#define FORMAT_1_K_MAX     8   /* data fragments of a chunk in format 1 */
+#define FORMAT_MANY_NODES  4u  /* the first with more than NS_NODES_FORMAT_3_MAX nodes */
+#define FORMAT_CRC64       7u  /* the first in which a register may have a CRC-64 as a digest */
+#define FORMAT_FENCE       8u  /* the first with the entry NS_E_FENCE */
+#define FORMAT_DOWNLOADS   9u  /* the first with NS_SWAP_REPACK, and an inbox that only adds */
+#define FORMAT_SMALL_FILES 10u /* the first whose trash knows small files that are in chunks */
+#define FORMAT_STORE_ID    10u /* the first whose nodes refuse the programs before version 1.2 */
+#define FORMAT_REPAIR      10u /* the first in which a repack may follow another */
 
 /* Clients read the format that is in use as this attribute, a u8. Older replicas lack it. */
 #define FORMAT_XATTR     "format"

@@ -5,11 +5,15 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/log.h"
+#include "common/os/file_io.h"
+#include "common/os/free_space.h"
 #include "common/os/thread.h"
 #include "meta/kv/reserve.h"
+#include "meta/model/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define RETRY_NS (500 * VS_NS_PER_MS) /* pause before a blocked write is tried again */
@@ -52,6 +56,33 @@ bool disk_space_is_blocked(const struct disk_space *s)
 bool disk_space_is_full(struct disk_space *s)
 {
     return disk_space_is_blocked(s) || check_full(s, false);
+}
+
+static int add_file_bytes(void *sum, const char *name, uint64_t file_bytes)
+{
+    (void)name;
+    *(uint64_t *)sum += file_bytes;
+    return 0;
+}
+
+bool disk_space_sends_small_files_to_nodes(const struct disk_space *s)
+{
+    struct small_files_facts facts = { .namespace_bytes = 0 };
+    struct free_space space;
+    struct vs_io *io;
+    char path[64];
+
+    if (s->dir_fd < 0)
+        return false;
+    space = free_space_of(s->dir_fd);
+    facts.disk_bytes = space.total_bytes;
+    facts.free_bytes = space.free_bytes;
+    snprintf(path, sizeof(path), "/proc/self/fd/%d/namespace", s->dir_fd);
+    if (vs_io_posix_new_read_only(&io, path) == 0) {
+        (void)vs_io_list(io, add_file_bytes, &facts.namespace_bytes);
+        vs_io_free(io);
+    }
+    return small_files_go_to_nodes(&facts);
 }
 
 /* Say whether an entry adds to the namespace. The commit of an upload does not count: its chunks

@@ -63,8 +63,8 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
         return read_registers(m, r);
     if (r->op == META_SCAN && r->scan == META_SCAN_REGISTERS)
         return replica_list_own(m, r);
-    if (replica_asks_for_format(r))
-        return replica_read_format(m, r);
+    if (replica_asks_for_property(r))
+        return replica_read_property(m, r);
     if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO)
         return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)

@@ -2,6 +2,7 @@
  * when the replica is made. Also handles changes of the members. */
 #include "common/base/err.h"
 #include "meta/model/format.h"
+#include "meta/model/small_files.h"
 #include "meta/replica/replica_impl.h"
 #include <string.h>
 
@@ -129,18 +130,26 @@ void meta_replica_raise_format(struct meta_replica *m, unsigned format)
     journal_member_raise_format(m->journal, format);
 }
 
-bool replica_asks_for_format(const struct meta_req *r)
+static bool asks_for(const struct meta_req *r, const char *name)
 {
-    return r->op == META_GETXATTR && r->ino == FORMAT_XATTR_INO &&
-           r->name_len == strlen(FORMAT_XATTR) && memcmp(r->name, FORMAT_XATTR, r->name_len) == 0;
+    return r->op == META_GETXATTR && r->ino == FORMAT_XATTR_INO && r->name_len == strlen(name) &&
+           memcmp(r->name, name, r->name_len) == 0;
 }
 
-/* Until an entry records a raised format, another replica could still be downgraded. */
-int replica_read_format(struct meta_replica *m, struct meta_req *r)
+bool replica_asks_for_property(const struct meta_req *r)
 {
-    const uint8_t format = (uint8_t)(m->is_alone ? journal_member_format(m->journal)
-                                                 : journal_member_entry_format(m->journal));
+    return asks_for(r, FORMAT_XATTR) || asks_for(r, SMALL_FILES_XATTR);
+}
 
+int replica_read_property(struct meta_replica *m, struct meta_req *r)
+{
+    /* Until an entry records a raised format, another replica could still be downgraded. */
+    const unsigned format =
+        m->is_alone ? journal_member_format(m->journal) : journal_member_entry_format(m->journal);
+    uint8_t value = (uint8_t)format;
+
+    if (asks_for(r, SMALL_FILES_XATTR))
+        value = format >= FORMAT_SMALL_FILES && disk_space_sends_small_files_to_nodes(m->space);
     r->bytes.len = 0;
-    return vs_buf_append(&r->bytes, &format, sizeof(format), sizeof(format));
+    return vs_buf_append(&r->bytes, &value, sizeof(value), sizeof(value));
 }

@@ -29,6 +29,7 @@ static void list_problems(const struct verdict_facts *f, struct problem_list *p)
         verdict_rule_replica_apart,
         verdict_rule_node_silent,
         verdict_rule_disk_failing,
+        verdict_rule_space_not_freed,
         verdict_rule_node_full,
         verdict_rule_too_few_nodes,
         verdict_rule_redundancy,
@@ -36,6 +37,7 @@ static void list_problems(const struct verdict_facts *f, struct problem_list *p)
         verdict_rule_machines,
         verdict_rule_shared_disk,
         verdict_rule_metadata_unconfirmed,
+        verdict_rule_log_stalled,
     };
     /* These cannot wait for the end of an outage. */
     static verdict_rule_fn *const others[] = {

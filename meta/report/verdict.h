@@ -61,6 +61,7 @@ struct verdict_facts {
     /* negative: the write check of data_dir has failed; -ETIMEDOUT: it has not returned */
     int data_disk_error;
     bool is_data_disk_full; /* and it holds the metadata */
+    int64_t log_stalled_s;  /* for so long it has failed to write the metadata log; or 0 */
 
     /* ---- the metadata replicas; none if the metadata is in the mount ---- */
     const struct meta_replica_status *replicas;
@@ -86,7 +87,8 @@ struct verdict_facts {
     uint64_t trash_held_files;  /* only those that raise an alarm */
     const char *trash_held_in;  /* a folder that has had all of them, from the root */
     int64_t trash_held_since_s;
-    int64_t clock_behind_s; /* how far the clock is behind the log, if that is a problem */
+    int64_t clock_behind_s;         /* how far the clock is behind the log, if that is a problem */
+    const char *node_keeping_space; /* The trash has yielded there, and no space was freed. */
     bool has_trash, is_mass_change, is_policy_hold;
 
     /* ---- the mirrors; only a mount reads them ---- */

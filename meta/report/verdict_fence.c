@@ -1,4 +1,6 @@
-/* verdict_fence: the rules about metadata that is, or may be, older than its nodes. */
+/* verdict_fence: the rules about metadata that is, or may be, older than its nodes, and about
+ * nodes that are behind the metadata. */
+#include "common/base/time_span.h"
 #include "meta/report/verdict_impl.h"
 
 void verdict_rule_metadata_old(const struct verdict_facts *f, struct problem_list *p)
@@ -21,6 +23,23 @@ void verdict_rule_metadata_unconfirmed(const struct verdict_facts *f, struct pro
                                "therefore be old");
     problem_add_remedy(p, "Bring the disks back. If they are lost, run:");
     verdict_add_recover_command(f, p);
+}
+
+void verdict_rule_log_stalled(const struct verdict_facts *f, struct problem_list *p)
+{
+    char span[TIME_SPAN_BYTES];
+
+    if (f->log_stalled_s == 0)
+        return;
+    problem_begin(p, VERDICT_DEGRADED, "log_stalled", "The latest changes are not on the disks");
+    problem_add_consequence(p,
+                            "Names and small files of the last %s would be lost with the metadata",
+                            time_span_text((uint64_t)f->log_stalled_s, span));
+    if (f->uploads_fail)
+        problem_add_remedy(p, "Bring the disks back. Until then, keep your originals.");
+    else
+        problem_add_remedy(p, "Free some space on the disks, or delete videos. Until then, keep "
+                              "your originals.");
 }
 
 /* It never names `gc --yes`; see meta/report/hold_advice.h. */

@@ -87,7 +87,7 @@ verdict_rule_fn verdict_rule_mount_silent, verdict_rule_metadata_down, verdict_r
     verdict_rule_metadata_full, verdict_rule_change_error, verdict_rule_replica_down,
     verdict_rule_replica_apart, verdict_rule_certificates;
 verdict_rule_fn verdict_rule_metadata_old, verdict_rule_metadata_unconfirmed,
-    verdict_rule_deletion_hold;
+    verdict_rule_log_stalled, verdict_rule_deletion_hold;
 
 /* ---- meta/report/verdict_disks.c ---- */
 
@@ -121,8 +121,8 @@ bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_li
 /* ---- meta/report/verdict_trash.c, meta/report/verdict_mirrors.c, meta/report/verdict_alerts.c
  * ---- */
 
-verdict_rule_fn verdict_rule_trash_hold, verdict_rule_held_space, verdict_rule_clock_behind,
-    verdict_rule_mirrors, verdict_rule_alert_settings;
+verdict_rule_fn verdict_rule_trash_hold, verdict_rule_held_space, verdict_rule_space_not_freed,
+    verdict_rule_clock_behind, verdict_rule_mirrors, verdict_rule_alert_settings;
 /* Add to the last problem which mirror has the newest copies. */
 void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p);
 

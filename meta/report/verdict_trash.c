@@ -77,6 +77,20 @@ void verdict_rule_held_space(const struct verdict_facts *f, struct problem_list 
     verdict_add_mount_option(f, p);
 }
 
+void verdict_rule_space_not_freed(const struct verdict_facts *f, struct problem_list *p)
+{
+    if (f->node_keeping_space == NULL)
+        return;
+    problem_begin(p, VERDICT_DEGRADED, "space_not_freed", "Deleting frees no space on disk %s",
+                  f->node_keeping_space);
+    problem_add_node(p, f->node_keeping_space);
+    problem_add_consequence(p, "A btrfs or ZFS snapshot of that disk probably keeps the deleted "
+                               "data. The trash no longer yields, so new files may be refused");
+    problem_add_remedy(p,
+                       "Look for snapshots of that disk, and remove those that you do not need.");
+    verdict_remedy_add_disk(f, p, "Otherwise");
+}
+
 void verdict_rule_clock_behind(const struct verdict_facts *f, struct problem_list *p)
 {
     char span[TIME_SPAN_BYTES];

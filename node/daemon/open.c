@@ -102,7 +102,7 @@ static int name_check(const struct node *node, const struct node_options *o, cha
         snprintf(ours, sizeof(ours), "%s\n", o->id);
         r = text_file_save(path, ours, 0600);
         /* A full or read-only disk is served without the name file; the next start tries again. */
-        if (r == -ENOSPC || r == -EROFS)
+        if (r == -ENOSPC || r == -EDQUOT || r == -EROFS)
             r = 0;
         if (r < 0)
             vs_why_printf(why, "cannot write in %.200s: %s", o->data, vs_err_text(r));

@@ -152,6 +152,7 @@ static void put_go(struct http_req *q)
     r->put.note = &r->note;
     r->put.data = data;
     r->put.bytes = bytes;
+    r->put.is_metadata = http_req_header(q, NODE_HEADER_METADATA) != NULL;
     r->put.done = put_done;
     node_req_carry(&r->req, bytes, put_store);
 }

@@ -28,30 +28,30 @@ static uint64_t round_up(uint64_t v, uint64_t unit)
 
 /* Check that the file system has room for `bytes` more bytes. Returns 0 or -ENOSPC; after another
  * error the store is down. */
-static int space_allows(struct sb_store *s, uint64_t bytes, bool for_put)
+static int space_allows(struct sb_store *s, uint64_t bytes, enum sb_space_use use)
 {
     struct vs_io_space space;
     int r;
 
-    if (!for_put)
-        return 0; /* Deletes may use the reserve, because they free space. */
+    if (use == SB_FOR_DELETES)
+        return 0;
     r = vs_io_space(s->io, &space);
     if (r < 0) {
         sb_store_fail(s, r, "Its directory cannot be read");
         return -VS_EDOWN;
     }
-    if (space.free_bytes < bytes || space.free_bytes - bytes < sb_store_reserve_bytes(s, &space))
+    if (space.free_bytes < bytes || space.free_bytes - bytes < sb_space_reserve(s, &space, use))
         return -ENOSPC;
     return 0;
 }
 
 /* Allocate the file up to the offset `end`. Returns 0 or -ENOSPC; after another error the store is
  * down. */
-static int grow_to(struct sb_store *s, struct sb_file *f, uint64_t end, bool for_put)
+static int grow_to(struct sb_store *s, struct sb_file *f, uint64_t end, enum sb_space_use use)
 {
     int r;
 
-    r = space_allows(s, end - f->allocated_to, for_put);
+    r = space_allows(s, end - f->allocated_to, use);
     if (r < 0)
         return r;
     r = vs_file_allocate(f->fd, f->allocated_to, end - f->allocated_to);
@@ -76,30 +76,34 @@ static uint64_t grow_step(struct sb_store *s)
     uint64_t reserve, step = 0;
 
     if (vs_io_space(s->io, &space) == 0) {
-        reserve = sb_store_reserve_bytes(s, &space);
+        reserve = sb_space_reserve(s, &space, SB_FOR_FILES);
         step = space.free_bytes > reserve ? (space.free_bytes - reserve) / SB_STEP_PARTS : 0;
     }
     return step < SB_PREALLOCATE_BYTES ? step / SB_BLOCK_BYTES * SB_BLOCK_BYTES
                                        : SB_PREALLOCATE_BYTES;
 }
 
-static int append_grow(struct sb_store *s, struct sb_file *f, uint64_t need_end, bool for_put)
+static int append_grow(struct sb_store *s, struct sb_file *f, uint64_t need_end,
+                       enum sb_space_use use)
 {
     uint64_t limit = need_end > s->config.file_bytes ? need_end : s->config.file_bytes;
     uint64_t least = round_up(need_end, SB_SMALL_STEP_BYTES);
     uint64_t end = f->allocated_to + grow_step(s);
+    /* The metadata preallocates nothing of the reserve, because files would fill it. */
+    const enum sb_space_use step_use = use == SB_FOR_METADATA ? SB_FOR_FILES : use;
     int r;
 
     end = end < least ? least : end;
-    r = grow_to(s, f, end < limit ? end : limit, for_put);
+    r = grow_to(s, f, end < limit ? end : limit, step_use);
     if (r != -ENOSPC)
         return r;
     end = least;
-    r = grow_to(s, f, end < limit ? end : limit, for_put);
-    if (r != -ENOSPC || for_put)
+    r = grow_to(s, f, end < limit ? end : limit, step_use);
+    if (r != -ENOSPC || use == SB_FOR_FILES)
         return r;
-    sb_ballast_release(s);
-    return grow_to(s, f, need_end, for_put);
+    if (use == SB_FOR_DELETES)
+        sb_ballast_release(s);
+    return grow_to(s, f, need_end, use);
 }
 
 /* Allocate the next record of a sparse file. Its payload gets an extent of its own, because btrfs
@@ -135,13 +139,13 @@ static int sparse_allocate(struct sb_store *s, struct sb_file *f, uint64_t bytes
     return -VS_EDOWN;
 }
 
-static int sparse_room(struct sb_store *s, struct sb_file *f, uint64_t bytes, bool for_put)
+static int sparse_room(struct sb_store *s, struct sb_file *f, uint64_t bytes, enum sb_space_use use)
 {
-    int r = space_allows(s, bytes, for_put);
+    int r = space_allows(s, bytes, use);
 
     if (r == 0)
         r = sparse_allocate(s, f, bytes);
-    if (r == -ENOSPC && !for_put && sb_ballast_release(s))
+    if (r == -ENOSPC && use == SB_FOR_DELETES && sb_ballast_release(s))
         r = sparse_allocate(s, f, bytes);
     return r;
 }
@@ -226,7 +230,7 @@ static int append_create(struct sb_store *s)
     return 0;
 }
 
-int sb_append_room(struct sb_store *s, uint64_t payload_bytes, bool for_put)
+int sb_append_room(struct sb_store *s, uint64_t payload_bytes, enum sb_space_use use)
 {
     uint64_t bytes = (uint64_t)sb_record_blocks(payload_bytes) * SB_BLOCK_BYTES;
     struct sb_file *f;
@@ -241,21 +245,21 @@ int sb_append_room(struct sb_store *s, uint64_t payload_bytes, bool for_put)
         sb_append_close_active(s, true);
     }
     if (s->active == NULL) {
-        r = space_allows(s, SB_RECORDS_OFFSET + bytes, for_put);
+        r = space_allows(s, SB_RECORDS_OFFSET + bytes, use);
         if (r < 0)
             return r;
         r = append_create(s);
-        if (r == -ENOSPC && !for_put && sb_ballast_release(s))
+        if (r == -ENOSPC && use == SB_FOR_DELETES && sb_ballast_release(s))
             r = append_create(s);
         if (r < 0)
             return r;
     }
     f = s->active;
     if (f->is_sparse)
-        return sparse_room(s, f, bytes, for_put);
+        return sparse_room(s, f, bytes, use);
     if (f->append + bytes <= f->allocated_to)
         return 0;
-    r = append_grow(s, f, f->append + bytes, for_put);
+    r = append_grow(s, f, f->append + bytes, use);
     if (r == 0) {
         VS_LOCK_SCOPE(&s->lock);
         s->unused_bytes = f->allocated_to - f->append;
@@ -310,6 +314,9 @@ void sb_append_write(struct sb_store *s, struct sb_append *a, struct sb_record *
         .birth = a->seq,
     };
     r = sb_store_is_down(s) ? -VS_EDOWN : vs_file_pwritev(a->file->fd, iov, 3, a->offset);
+    /* On btrfs even a write into allocated space needs some more, for its own metadata. */
+    if (r == -ENOSPC && sb_ballast_release(s))
+        r = vs_file_pwritev(a->file->fd, iov, 3, a->offset);
     if (r < 0) {
         sb_store_fail(s, r, "Writing to superblock file %" PRIu64 " failed", a->file->id);
         a->status = -VS_EDOWN;
@@ -452,7 +459,9 @@ static int put_place(struct sb_store *s, struct store_put *p, struct sb_append *
     VS_LOCK_SCOPE(&s->append_lock);
 
     if (!sb_store_is_readonly(s))
-        room = sb_append_room(s, p->bytes, true);
+        room = sb_append_room(s, p->bytes, p->is_metadata ? SB_FOR_METADATA : SB_FOR_FILES);
+    if (room == -ENOSPC)
+        sb_space_note_refusal(s, SB_RECORDS_OFFSET + sb_padded(p->bytes) + 2 * SB_SMALL_STEP_BYTES);
     VS_LOCK_SCOPE(&s->lock);
     return put_claim(s, p, a, room, ret_taken);
 }

@@ -133,7 +133,7 @@ static int batch_place(struct sb_store *s, struct sb_append *a)
     int r;
     VS_LOCK_SCOPE(&s->append_lock);
 
-    r = sb_append_room(s, payload_bytes, false);
+    r = sb_append_room(s, payload_bytes, SB_FOR_DELETES);
     VS_LOCK_SCOPE(&s->lock);
     if (r == 0 && s->state == STORE_DOWN)
         r = -VS_EDOWN;

@@ -16,9 +16,9 @@
 bool sb_fault_counts(int err)
 {
     /* These errors do not show a fault of the disk: the directory was removed or belongs to
-     * somebody else, or this process is short of memory or descriptors. */
-    return err != -ENOENT && err != -ENOMEM && err != -EMFILE && err != -ENFILE && err != -EACCES &&
-           err != -EPERM && err != -VS_EDOWN;
+     * somebody else, the disk is full, or this process is short of memory or descriptors. */
+    return err != -ENOENT && err != -ENOSPC && err != -ENOMEM && err != -EMFILE && err != -ENFILE &&
+           err != -EACCES && err != -EPERM && err != -VS_EDOWN;
 }
 
 /* Read the remembered errors. The list is empty when the file is missing or damaged. */

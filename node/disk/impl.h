@@ -19,6 +19,7 @@
 #include "node/disk/probe.h"
 #include "node/disk/read.h"
 #include "node/disk/scrub.h"
+#include "node/disk/space.h"
 #include "node/disk/stall.h"
 #include "node/disk/tombs.h"
 #include "node/drive/standby.h"
@@ -100,6 +101,7 @@ struct sb_store {
     bool maint_running;
     bool maint_wanted; /* whether there is a file to seal or to remove */
     struct vs_io_space space;
+    struct sb_limit limit;
     uint64_t unused_bytes; /* preallocated bytes without records, reported as free space */
     int64_t tick_ns;
     int64_t round_ns, put_progress_ns; /* last signs of life of the commit thread, and of puts */
@@ -132,15 +134,13 @@ void sb_store_leave(struct sb_store *s, unsigned count);  /* `count` requests we
 void sb_puts_waiting_add(struct sb_store *s, int change); /* 1 or -1, under s->lock */
 /* Check that the directory still exists, and how much room is left. */
 void sb_store_check_directory(struct sb_store *s);
-/* Return the number of free bytes that puts must leave on the disk. */
-uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_space *space);
 
 /* ---- functions of node/disk/append.c ---- */
 
 /* Make sure that the active file has room for a record, by growing it or creating the next file.
  * -ENOSPC, -ENOMEM, -EAGAIN: only this request fails; -VS_EDOWN after a fatal error. Needs
  * s->append_lock. */
-int sb_append_room(struct sb_store *s, uint64_t payload_bytes, bool for_put);
+int sb_append_room(struct sb_store *s, uint64_t payload_bytes, enum sb_space_use use);
 /* Reserve the next place in the active file for `a`. Needs s->append_lock and s->lock. */
 void sb_append_reserve(struct sb_store *s, struct sb_append *a, uint64_t payload_bytes);
 /* Write a reserved record. Errors are fatal for the store and set a->status. */

@@ -124,7 +124,7 @@ void sb_maint_ballast(struct sb_store *s)
     int r;
 
     if (s->ballast || vs_io_space(s->io, &space) < 0 ||
-        space.free_bytes < sb_store_reserve_bytes(s, &space) + SB_BALLAST_BYTES)
+        space.free_bytes < sb_space_reserve(s, &space, SB_FOR_FILES) + SB_BALLAST_BYTES)
         return;
     r = vs_io_open(s->io, SB_BALLAST_NAME, VS_IO_WRITE | VS_IO_CREATE, &f);
     if (r < 0 && r != -EEXIST)

@@ -66,11 +66,6 @@ bool sb_store_is_readonly(struct sb_store *s)
     return s->state == STORE_READONLY || s->is_removed;
 }
 
-uint64_t sb_store_reserve_bytes(const struct sb_store *s, const struct vs_io_space *space)
-{
-    return space->total_bytes / 100 * s->config.reserve_percent;
-}
-
 /* Open store.id for writing. This is the only call that shows, without a write, that a file system
  * has become read-only or writable, or was shut down because its device is gone. */
 static void store_check_access(struct sb_store *s)
@@ -116,6 +111,7 @@ void sb_store_check_directory(struct sb_store *s)
     store_check_access(s);
     sb_faults_check_cleared(s);
     sb_history_check(s);
+    sb_space_check_limit(s);
     VS_LOCK_SCOPE(&s->lock);
     now_ns = vs_now_ns(&vs_clock_system);
     was_used = space.io_count != s->space.io_count;
@@ -135,10 +131,8 @@ void sb_puts_waiting_add(struct sb_store *s, int change)
 static void sb_store_health(struct chunk_store *base, struct store_health *ret)
 {
     struct sb_store *s = sb_store_of(base);
-    uint64_t reserve;
     VS_LOCK_SCOPE(&s->lock);
 
-    reserve = sb_store_reserve_bytes(s, &s->space);
     ret->state = s->state;
     ret->place = VS_PLACE_DISK;
     ret->is_immutable = s->is_immutable;
@@ -153,9 +147,7 @@ static void sb_store_health(struct chunk_store *base, struct store_health *ret)
     ret->held = s->held;
     ret->payload_bytes = s->live_bytes;
     ret->total_bytes = s->space.total_bytes;
-    ret->free_bytes = s->unused_bytes;
-    if (s->space.free_bytes > reserve)
-        ret->free_bytes += s->space.free_bytes - reserve;
+    ret->free_bytes = s->unused_bytes + sb_space_free_bytes(s);
     ret->device = s->space.device;
     ret->disks = s->space.disks;
     ret->machine = device_machine();

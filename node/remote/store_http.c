@@ -193,6 +193,8 @@ static void store_http_put(struct chunk_store *base, struct store_put *p)
     }
     if (p->ticket != NULL)
         http_op_header(&o->op, NODE_HEADER_TICKET, p->ticket);
+    if (p->is_metadata)
+        http_op_header(&o->op, NODE_HEADER_METADATA, "1");
     http_op_pick(&o->op, NODE_HEADER_TABLE_CRC, o->table_crc, sizeof(o->table_crc));
     o->op.req.send = p->data;
     o->op.req.send_bytes = p->bytes;

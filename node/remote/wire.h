@@ -9,20 +9,20 @@
 #ifndef VS_NODE_REMOTE_WIRE_H
 #define VS_NODE_REMOTE_WIRE_H
 
-#define NODE_CHUNK_PATH        "/chunk/"
-#define NODE_LIST_PATH         "/list"
-#define NODE_HEALTH_PATH       "/health"
-#define NODE_PING_PATH         "/ping"
-#define NODE_METRICS_PATH      "/metrics"
-#define NODE_SCRUB_PATH        "/scrub"
-#define NODE_ACKNOWLEDGE_PATH  "/acknowledge"
-#define NODE_MARK_REMOVED_PATH "/mark-removed"
-#define NODE_MARK_IN_USE_PATH  "/mark-in-use"
+#define NODE_CHUNK_PATH         "/chunk/"
+#define NODE_LIST_PATH          "/list"
+#define NODE_HEALTH_PATH        "/health"
+#define NODE_PING_PATH          "/ping"
+#define NODE_METRICS_PATH       "/metrics"
+#define NODE_SCRUB_PATH         "/scrub"
+#define NODE_ACKNOWLEDGE_PATH   "/acknowledge"
+#define NODE_MARK_REMOVED_PATH  "/mark-removed"
+#define NODE_MARK_IN_USE_PATH   "/mark-in-use"
 #define NODE_RAISE_VERSION_PATH "/raise-version"
-#define NODE_METAS_PATH        "/metas"
-#define NODE_FAULTS_PATH       "/faults"
-#define NODE_LIST_LINE_BYTES   (FRAG_KEY_TEXT_BYTES + sizeof(" 4294967295")) /* with its size */
-#define NODE_LIST_MAX          1024u /* most keys that one page may have */
+#define NODE_METAS_PATH         "/metas"
+#define NODE_FAULTS_PATH        "/faults"
+#define NODE_LIST_LINE_BYTES    (FRAG_KEY_TEXT_BYTES + sizeof(" 4294967295")) /* with its size */
+#define NODE_LIST_MAX           1024u /* most keys that one page may have */
 
 #define NODE_HEADER_SHA256    "X-Vstack-SHA256" /* SHA-256 of the payload, 64 hex digits */
 /* CRC-64 of a payload that has no stored SHA-256, 16 hex digits */
@@ -44,6 +44,8 @@
 #define NODE_HEADER_STORE    "X-Vstack-Store"
 /* signed permission to store or delete the fragment (meta/consensus/ticket.h) */
 #define NODE_HEADER_TICKET   "X-Vstack-Ticket"
+/* "1": the fragment belongs to the snapshot or log of the metadata */
+#define NODE_HEADER_METADATA "X-Vstack-Metadata"
 /* RFC 9218: the urgency of a prefetch for a player, and for a copy */
 #define NODE_HEADER_PRIORITY "Priority"
 #define NODE_PRIORITY_SOON   "u=5"

@@ -53,6 +53,7 @@ struct store_put {
      * on another machine checks the bytes by it, for a twentieth of the cost of a SHA-256. */
     const uint32_t *known_crc;
     const char *ticket; /* signed permission for a node that wants one; valid as known_crc */
+    bool is_metadata;   /* of its snapshot or log, which may use the reserve of a disk */
     store_put_fn *done;
     int status;         /* result: 0 or a negative code */
     uint32_t table_crc; /* result: frag_table_crc() of the stored CRC table */
@@ -112,8 +113,7 @@ struct store_stat {
     void *store;
 };
 
-/* Read one page of keys in ascending order. It begins after the key `after`, or with the first key
- * if `after` is all zero. */
+/* Read one page of keys in ascending order: those after `after`, or the first if it is all zero. */
 struct store_list {
     struct frag_key after;
     struct frag_key *keys; /* memory for `keys_max` keys, the caller's until `done` has run */

@@ -2,7 +2,7 @@
  * own checksums whether a copy is the same version, so a wrong guess costs only time. */
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/restore.h"
-#include "meta/model/attr.h"
+#include "meta/model/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -154,7 +154,7 @@ int restore_repair(struct copy *c, bool is_dry_run)
             copies[r.count++] = (struct sized_copy){ e->size, e };
     qsort(copies, r.count, sizeof(*copies), compare_sizes);
     while (!*c->is_stopped && (name = fts_read(walk)) != NULL) {
-        if (name->fts_info == FTS_F && name->fts_statp->st_size > NS_INLINE_BYTES_MAX)
+        if (name->fts_info == FTS_F && name->fts_statp->st_size > SMALL_FILES_TINY_BYTES)
             repair_if_unreadable(&r, name->fts_path);
         else if (name->fts_errno != 0 && name->fts_errno != ENOENT)
             report_failure(c, name->fts_path, -name->fts_errno);

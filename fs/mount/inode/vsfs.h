@@ -120,6 +120,9 @@ struct vsfs {
     int staging_fd;                 /* directory for staging files, DATA/staging */
     uint64_t staging_used;          /* in bytes; changed atomically */
     _Atomic uint64_t written_bytes; /* taken from writers since the start */
+    /* fs/mount/write/small_files.h: the decision, and the bytes of such files since the start */
+    _Atomic bool small_files_go_to_nodes;
+    _Atomic uint64_t small_file_bytes;
     /* so many bytes may be written until that time without a look at the free space
      * (fs/mount/write/admission.h) */
     _Atomic int64_t credit_bytes, credit_until_ns;

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/min_timeout.h"
 #include "common/os/worker.h"
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/jobs/meta_copy_check.h"
@@ -23,17 +24,21 @@
 #define COPY_POLL_NS     VS_NS_PER_S
 #define RETRY_FREE_BYTES (1u << 20)
 
+#define AWAIT_PAUSE_US_MIN 1000
+#define AWAIT_PAUSE_US_MAX 100000
+
 struct meta_copy {
     struct vsfs *fs;
     struct vs_worker turn;
     struct meta_tail *tail;
+    _Atomic unsigned failures;      /* number since the newest copy; only the first one is logged */
+    _Atomic bool has_await_expired; /* the last call of meta_copy_await() has waited in vain */
     /* Only the periodic run uses the fields from here on. */
-    int64_t next_ns;   /* monotonic time before which no copy is made */
-    uint64_t bytes;    /* size of the newest copy */
-    uint64_t slot;     /* last slot of the journal that it has */
-    unsigned failures; /* number of failures since the newest copy; only the first one is logged */
-    unsigned up_count; /* number of stores that were up at the last failure */
-    unsigned usable;   /* number of failure domains that accepted data then */
+    int64_t next_ns;           /* monotonic time before which no copy is made */
+    uint64_t bytes;            /* size of the newest copy */
+    uint64_t slot;             /* last slot of the journal that it has */
+    unsigned up_count;         /* number of stores that were up at the last failure */
+    unsigned usable;           /* number of failure domains that accepted data then */
     struct node_set draining;  /* entries that have been draining since before the newest copy */
     uint64_t retry_free_bytes; /* after -ENOSPC: free space at which to retry at once; else 0 */
     int64_t check_ns;          /* monotonic time of the next copy_check() */
@@ -480,6 +485,51 @@ int64_t meta_copy_lag_ms(struct meta_copy *m)
     if (id_fence_status(m->fs->fence) == ID_FENCE_DEFERRED) /* No user has changed anything. */
         return 0;
     return meta_tail_lag_ms(m->tail);
+}
+
+static bool is_failing(const struct meta_copy *m, const struct meta_tail_state *t)
+{
+    return t->is_ours && (t->is_complete ? t->has_failed : m->failures > 0);
+}
+
+int meta_copy_await(struct meta_copy *m)
+{
+    /* A directory of many files must not take the whole time for each. */
+    const int64_t wait_ns =
+        m->has_await_expired ? 0 : vs_timeout_ns(META_COPY_AWAIT_S * VS_NS_PER_S);
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + wait_ns;
+    struct meta_req stats = { .op = META_STATS };
+    unsigned pause_us = AWAIT_PAUSE_US_MIN;
+
+    if (id_fence_status(m->fs->fence) == ID_FENCE_DEFERRED) /* No user has changed anything. */
+        return 0;
+    if (meta_call(m->fs->meta, &stats) < 0)
+        return stats.status;
+    while (!meta_tail_has_slot(m->tail, stats.stats.applied_slot)) {
+        const struct meta_tail_state t = meta_tail_state(m->tail);
+
+        if (is_failing(m, &t) || !id_fence_is_open(m->fs->fence))
+            return -ETIMEDOUT;
+        if (vs_now_ns(&vs_clock_system) >= until_ns) {
+            m->has_await_expired = true;
+            return -ETIMEDOUT;
+        }
+        usleep(pause_us);
+        if (pause_us < AWAIT_PAUSE_US_MAX)
+            pause_us += pause_us / 2;
+    }
+    m->has_await_expired = false;
+    return 0;
+}
+
+int64_t meta_copy_stalled_s(struct meta_copy *m)
+{
+    const struct meta_tail_state t = meta_tail_state(m->tail);
+    const int64_t since_ns = t.is_complete ? t.needed_ns : t.since_ns;
+    const bool lacks_change = t.is_complete ? t.needed_ns != 0 : t.is_missed || m->was_behind;
+    const int64_t seconds = (vs_now_ns(&vs_clock_system) - since_ns) / VS_NS_PER_S;
+
+    return lacks_change && is_failing(m, &t) && seconds >= META_COPY_STALL_S ? seconds : 0;
 }
 
 bool meta_copy_has_keys(struct meta_copy *m)

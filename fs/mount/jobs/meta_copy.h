@@ -31,6 +31,9 @@
 #define META_COPY_RETRY_S_MAX 600 /* limit of the delay, which each further failure doubles */
 #define META_COPY_CHECK_S     5   /* interval of the checks for lost chunks */
 
+#define META_COPY_AWAIT_S 40 /* A hard disk may have to spin up. */
+#define META_COPY_STALL_S 30 /* A change that cannot be written for so long is a problem. */
+
 /* An empty file in DATA: the mount has stopped with changes that the nodes lack. */
 #define META_COPY_BEHIND_FILE "nodes-behind"
 
@@ -43,6 +46,12 @@ void meta_copy_stop(struct meta_copy *m);
 /* Return for how many ms the stores have not had a change of the metadata; 0 if they have all. This
  * blocks. */
 int64_t meta_copy_lag_ms(struct meta_copy *m);
+/* Wait until the nodes have every change that was made before the call. -ETIMEDOUT: they have not,
+ * after META_COPY_AWAIT_S or a failed write; or an error of the metadata. */
+int meta_copy_await(struct meta_copy *m);
+/* Return for how many seconds this mount has failed to write a change to the nodes, or 0 if that is
+ * less than META_COPY_STALL_S. This does not wait. */
+int64_t meta_copy_stalled_s(struct meta_copy *m);
 /* Say whether the nodes are known to have the current key slots. This blocks. */
 bool meta_copy_has_keys(struct meta_copy *m);
 

@@ -65,7 +65,8 @@ struct meta_tail_state {
     /* time at which the oldest waiting entry was read that a user would miss; 0 when there is
      * none */
     int64_t needed_ns;
-    bool is_full; /* whether META_TAIL_PENDING_BYTES wait to be written */
+    bool has_failed; /* the last attempt to write a record */
+    bool is_full;    /* whether META_TAIL_PENDING_BYTES wait to be written */
     /* slot of the newest entry that has changed the keys of the store; 0 when there is none */
     uint64_t keys_slot;
     /* A reader that needs the effects would stop at a record that is newer than the copy. */
@@ -89,6 +90,9 @@ void meta_tail_drop(struct vsfs *fs);
 /* Return for how many ms the stores have not had a change that a user would miss; 0 if they have
  * all. This blocks. */
 int64_t meta_tail_lag_ms(struct meta_tail *t);
+/* Say whether the stores are known to have every change up to this slot. If not, the next record is
+ * written without the usual delay. This blocks. */
+bool meta_tail_has_slot(struct meta_tail *t, uint64_t slot);
 /* Say whether the snapshot on the nodes is known to have the current key slots. This blocks. */
 bool meta_tail_has_keys(struct meta_tail *t);
 

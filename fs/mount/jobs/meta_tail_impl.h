@@ -16,6 +16,7 @@ struct meta_tail {
     struct meta_tail_state state;
     uint64_t seen;         /* slot of the journal up to which entries were read */
     struct vs_buf pending; /* entries after `durable`, up to `seen` */
+    bool is_awaited;       /* Somebody waits for the next record. */
     unsigned failures;     /* number of failed writes in a row */
     /* `writing` guards the fields from here on. */
     /* NULL if this mount does not keep the tail, or has resumed it and written nothing yet */

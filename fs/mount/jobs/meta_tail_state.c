@@ -5,6 +5,7 @@
 #include "common/os/memory_size.h"
 #include "fs/mount/jobs/meta_tail_impl.h"
 #include "fs/mount/jobs/tail_owner.h"
+#include "meta/gc/log_gate.h"
 #include "meta/model/fence_state.h"
 #include "meta/model/tail_record.h"
 
@@ -14,6 +15,7 @@ struct meta_tail_state meta_tail_state(struct meta_tail *t)
 
     VS_LOCK_SCOPE(&t->lock);
     s = t->state;
+    s.has_failed = t->failures > 0;
     s.is_full = t->pending.len > memory_scale(META_TAIL_PENDING_BYTES, TAIL_RECORD_BYTES_MAX / 2);
     return s;
 }
@@ -99,6 +101,20 @@ int64_t meta_tail_lag_ms(struct meta_tail *t)
         s.since_ns = needed_ns;
     }
     return now_ns - s.since_ns > VS_NS_PER_MS ? (now_ns - s.since_ns) / VS_NS_PER_MS : 1;
+}
+
+bool meta_tail_has_slot(struct meta_tail *t, uint64_t slot)
+{
+    struct meta_tail_state s = meta_tail_state(t);
+
+    if (!s.is_ours)
+        s.is_complete = tail_owner_load_progress(t->fs, &s.durable) == 0;
+    if (s.is_complete && log_gate_advance(t->fs->meta, slot, &s.durable) == 0 && s.durable >= slot)
+        return true;
+    VS_LOCK_SCOPE(&t->lock);
+    t->is_awaited = true;
+    pthread_cond_broadcast(&t->woken);
+    return false;
 }
 
 /* The owner of the log stores no resume point beyond a change of the keys before a snapshot has

@@ -7,7 +7,9 @@
 #include "common/os/min_timeout.h"
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
+#include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/jobs/trash_alarms.h"
+#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/report/cost.h"
 #include "fs/mount/report/failed_nodes.h"
 #include "fs/mount/report/mirrors.h"
@@ -197,6 +199,7 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     f->trash_quiet_bytes = t->alarm.quiet_bytes;
     (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
     f->has_trash = s->bytes > 0;
+    f->node_keeping_space = trash_keeper_node_keeping_space(t->fs->trash);
     f->is_policy_hold = t->alarm.cause == TRASH_HOLD_POLICY;
     f->is_mass_change = t->alarm.cause == TRASH_HOLD_MASS;
     snprintf(e->held_in, sizeof(e->held_in), "%s", holds_whole_library ? "" : t->alarm.folder);
@@ -291,4 +294,5 @@ void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e
     f->is_data_disk_full = checked.is_full;
     (void)task_finish(change, began_ns, EVIDENCE_METADATA_MS, &checked);
     f->change_error = fs->change_error;
+    f->log_stalled_s = fs->copy != NULL ? meta_copy_stalled_s(fs->copy) : 0;
 }

@@ -6,6 +6,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inbox/rules.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/write/partial.h"
 #include "ingest/cut/box_scan_whole.h"
@@ -151,6 +152,14 @@ static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
     return map->has_chunks && map->worst.depends_on_one_disk;
 }
 
+/* The bytes of a small file reach the nodes only with the metadata log. A mount that may not write
+ * cannot tell, and has stored no file either. */
+static bool is_only_in_metadata(struct vsfs *fs, const struct file_info *i)
+{
+    return i->attr.content == NS_CONTENT_INLINE && fs->copy != NULL &&
+           meta_copy_await(fs->copy) < 0;
+}
+
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])
 {
     const uint64_t chunks = i->lost > 0 ? i->lost : i->degraded;
@@ -161,6 +170,9 @@ void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
         snprintf(ret, SAFE_TEXT_BYTES, "no: %" PRIu64 " of %zu chunk%s %s", chunks, i->chunk_count,
                  i->chunk_count == 1 ? "" : "s",
                  i->lost > 0 ? "cannot be read" : "with reduced redundancy");
+    else if (is_only_in_metadata(fs, i))
+        snprintf(ret, SAFE_TEXT_BYTES,
+                 "no: it is in the metadata, whose latest changes are not on the nodes");
     else if (fs->single_device)
         snprintf(ret, SAFE_TEXT_BYTES,
                  "yes: all of it is stored; but all nodes are on one disk, "

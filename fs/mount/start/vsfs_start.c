@@ -31,6 +31,7 @@
 #include "fs/mount/tree/files.h"
 #include "fs/mount/write/checkpoints.h"
 #include "fs/mount/write/repacker.h"
+#include "fs/mount/write/small_files.h"
 #include "fs/mount/write/staging.h"
 #include "ingest/put/digest.h"
 #include "meta/client/sums_read.h"
@@ -226,6 +227,8 @@ static int vsfs_start_names(struct vsfs *fs)
         r = mount_lease_start(&fs->lease, fs);
     if (r == 0 && !fs->is_viewer)
         upload_env_check_format(fs->uploads);
+    if (r == 0 && !fs->is_viewer)
+        small_files_refresh(fs);
     if (r == 0 && !fs->is_viewer)
         r = meta_copy_start(&fs->copy, fs);
     return r;

@@ -14,6 +14,7 @@
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
 #include "fs/mount/write/orphan.h"
+#include "fs/mount/write/small_files.h"
 #include "ingest/put/wait.h"
 #include "meta/names/read_section.h"
 #include <string.h>
@@ -183,7 +184,8 @@ int commit_make_content(struct commit *c)
 
     c->content.size = c->size;
     c->content.flushed = c->how != WFILE_FSYNC && !c->is_partial && !c->w->partial.has_refused;
-    r = c->size <= NS_INLINE_BYTES_MAX ? commit_make_inline(c) : commit_make_chunks(c);
+    small_files_note_commit(c->fs, c->size);
+    r = c->size <= wfile_inline_max(c->w) ? commit_make_inline(c) : commit_make_chunks(c);
     if (r == 0)
         r = commit_release_all(c);
     if (r < 0)

@@ -124,7 +124,7 @@ static int commit_flush(struct vsfs *fs, struct inode *i, struct wfile *w, enum 
         return -ENOSPC;
     }
     /* A commit moves staged bytes into the tail, which loses them if they do not fit. */
-    if (!keeps_staged || w->size <= NS_INLINE_BYTES_MAX || admission_can_store(fs, w->staged.bytes))
+    if (!keeps_staged || w->size <= wfile_inline_max(w) || admission_can_store(fs, w->staged.bytes))
         r = commit_once(fs, i, w, how, &is_intact);
     if (r == -ESTALE && is_intact && repack_follow(fs, i, w))
         r = commit_once(fs, i, w, how, &is_intact);

@@ -227,7 +227,7 @@ static bool tail_can_continue(const struct wfile *w)
     const uint64_t end = wfile_stream_end(w);
     const uint64_t ahead_max = w->partial.frees_staging ? 0 : PARTIAL_AHEAD_BYTES_MAX;
 
-    return w->size > NS_INLINE_BYTES_MAX && w->size >= end && !w->tail_closed &&
+    return w->size > wfile_inline_max(w) && w->size >= end && !w->tail_closed &&
            extent_set_bytes_in(&w->staged, end, UINT64_MAX) <= ahead_max;
 }
 
@@ -266,7 +266,7 @@ int partial_checkpoint(struct vsfs *fs, struct inode *i, struct wfile *w)
     if (!w->partial.is_due || spares_old_version(fs, i, w))
         return 0;
     /* The temporary copy of the tail must not take the space of accepted bytes. */
-    if (w->tail != NULL && w->size > NS_INLINE_BYTES_MAX &&
+    if (w->tail != NULL && w->size > wfile_inline_max(w) &&
         !admission_has_room(fs, upload_env_backlog(fs->uploads).uncut_bytes)) {
         schedule_retry(fs, w);
         return 0;

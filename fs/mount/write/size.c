@@ -138,7 +138,7 @@ static int wfile_check_room(struct vsfs *fs, struct wfile *w, uint64_t start, ui
     uint64_t missing = end - (start > file_end ? start : file_end);
     int r = w->error;
 
-    if (r < 0 || end <= NS_INLINE_BYTES_MAX)
+    if (r < 0 || end <= wfile_inline_max(w))
         return r;
     if (start < file_end && (r = wfile_load_chunks(w)) < 0)
         return r;

@@ -31,6 +31,7 @@
 #include "fs/mount/write/partial.h"
 #include "fs/mount/write/staging.h"
 #include "fs/mount/write/wfile.h"
+#include "meta/model/small_files.h"
 
 #define WFILE_BYTES_MAX         ((uint64_t)INT64_MAX)
 #define WFILE_HOLE_BYTES_MIN    (64u << 10) /* A shorter gap costs less as zeros than as a hole. */
@@ -50,6 +51,7 @@ struct wfile {
      * cutter. */
     uint8_t name_len;
     char name[NS_NAME_BYTES_MAX];
+    bool prefers_nodes; /* for a small file; as decided when the state was made */
     pthread_mutex_t lock;
     pthread_cond_t idle; /* signalled when `busy` becomes false */
     bool busy;
@@ -96,6 +98,16 @@ struct wfile {
     struct staging *staging;
     struct wfile_partial partial;
 };
+
+/* Return the size up to which the file is stored in the metadata. One that is there already stays.
+ * The caller holds the lock or is the owner. */
+static inline uint32_t wfile_inline_max(const struct wfile *w)
+{
+    const bool is_in_metadata = w->base != NULL && w->base->kind == NS_CONTENT_INLINE &&
+                                w->base->size > SMALL_FILES_TINY_BYTES;
+
+    return w->prefers_nodes && !is_in_metadata ? SMALL_FILES_TINY_BYTES : NS_INLINE_BYTES_MAX;
+}
 
 /* Return the end of base and tail, where an append continues. The caller holds the lock or is the
  * owner. */

@@ -71,13 +71,12 @@ void wfile_put(struct wfile *w)
 
 static struct wfile *wfile_new(struct vsfs *fs, const struct inode *i)
 {
-    struct wfile *w = calloc(1, sizeof(*w));
+    struct wfile *w = malloc(sizeof(*w));
 
     if (w == NULL)
         return NULL;
-    atomic_store(&w->refs, 1);
-    w->handles = 1;
-    w->record = i->record;
+    *w = (struct wfile){ .refs = 1, .handles = 1, .record = i->record };
+    w->prefers_nodes = fs->small_files_go_to_nodes;
     checkpoint_timer_init(&w->partial.timer, fs->checkpoints, i->ino);
     pthread_mutex_init(&w->lock, NULL);
     pthread_cond_init(&w->idle, NULL);

@@ -26,7 +26,7 @@ static int wfile_offset(const struct wfile *w, size_t len, uint64_t *offset)
 /* A small file is stored in the metadata. The caller holds the lock or is the owner. */
 static bool wfile_needs_nodes(const struct wfile *w, uint64_t write_end)
 {
-    return write_end > NS_INLINE_BYTES_MAX || w->size > NS_INLINE_BYTES_MAX;
+    return write_end > wfile_inline_max(w) || w->size > wfile_inline_max(w);
 }
 
 /* Say whether this write can be appended without waiting. The caller holds the lock. */
@@ -42,7 +42,7 @@ static bool wfile_can_append(const struct wfile *w, uint64_t offset, size_t len)
         return false;
     if (w->tail == NULL && w->base_end > 0)
         return false;
-    if (!w->has_form && offset + len > NS_INLINE_BYTES_MAX)
+    if (!w->has_form && offset + len > wfile_inline_max(w))
         return false;
     /* Staged bytes in or directly after this range must be removed or appended, which blocks. */
     return !extent_set_next(&w->staged, offset, &e) || e.start > offset + len;
@@ -233,7 +233,7 @@ static int wfile_write_owned(struct vsfs *fs, struct inode *i, struct wfile *w, 
         r = wfile_admit(fs, i, w, *offset, len);
     if (r == 0)
         r = wfile_change(fs, i, w);
-    if (r == 0 && *offset + len > NS_INLINE_BYTES_MAX)
+    if (r == 0 && *offset + len > wfile_inline_max(w))
         wfile_form_find(fs, i, w);
     if (r == 0)
         r = wfile_place(fs, i, w, *offset, bytes, len);
