@@ -1,4 +1,4 @@
-"""A real ext4 or XFS file system on a loop device, which can lose power, hang, fill up and go back in time."""
+"""A real ext4, XFS or btrfs file system on a loop device, which can lose power, hang, fill up and go back in time."""
 import contextlib
 import fcntl
 import os
@@ -8,6 +8,8 @@ import threading
 
 FIFREEZE, FITHAW, FS_IOC_SHUTDOWN = 0xC0045877, 0xC0045878, 0x8004587D
 SHUTDOWN_WITHOUT_FLUSH = 2
+LOOP_SET_STATUS64, LOOP_GET_STATUS64, LOOP_INFO_BYTES, LOOP_SIZE_LIMIT_OFFSET = 0x4C04, 0x4C05, 232, 32
+MOUNT_OPTIONS = {'ext4': 'loop,noinit_itable', 'xfs': 'loop,nouuid', 'btrfs': 'loop,nodiscard'}
 
 
 def run(*command):
@@ -21,8 +23,8 @@ def copy_image(source, target):
 
 
 class Disk:
-    def __init__(self, directory, name, size, image=None, is_xfs=False):
-        self.name, self.is_xfs = name, is_xfs
+    def __init__(self, directory, name, size, image=None, file_system='ext4'):
+        self.name, self.file_system = name, file_system
         self.path = f'{directory}/{name}'
         self.image = image or self.path + '.img'
         self.is_plugged = self.is_full = self.is_frozen = self.has_old_image = False
@@ -30,7 +32,9 @@ class Disk:
         os.mkdir(self.path)
         with open(self.image, 'wb') as image:
             image.truncate(size)
-        if is_xfs:
+        if file_system == 'btrfs':
+            run('mkfs.btrfs', '-q', '-m', 'single', self.image)
+        elif file_system == 'xfs':
             run('mkfs.xfs', '-q', '-s', 'size=4096', self.image)
             self.renew_image()  # The zeros of its log become a hole.
         else:
@@ -45,15 +49,25 @@ class Disk:
             os.close(fd)
 
     def plug(self):
-        run('mount', '-o', 'loop,nouuid' if self.is_xfs else 'loop,noinit_itable', self.image, self.path)
+        run('mount', '-o', MOUNT_OPTIONS[self.file_system], self.image, self.path)
         self.is_plugged = self.has_power = True
 
     def cut_power(self):
         """Lose all that was not synced, and fail all further I/O."""
         self.thaw()
-        if self.has_power:
+        if self.has_power and self.file_system == 'btrfs':
+            self.shrink_device()
+        elif self.has_power:
             self.ioctl(FS_IOC_SHUTDOWN, SHUTDOWN_WITHOUT_FLUSH)
         self.has_power = False
+
+    def shrink_device(self):
+        """btrfs has no shutdown in most kernels. On a device of one sector, all its I/O fails."""
+        device = subprocess.check_output(['losetup', '-n', '-O', 'NAME', '-j', self.image], text=True).strip()
+        with open(device, 'rb') as loop:
+            info = bytearray(fcntl.ioctl(loop, LOOP_GET_STATUS64, bytes(LOOP_INFO_BYTES)))
+            struct.pack_into('Q', info, LOOP_SIZE_LIMIT_OFFSET, 512)
+            fcntl.ioctl(loop, LOOP_SET_STATUS64, bytes(info))
 
     def detach(self):
         run('umount', '--lazy', '--no-canonicalize', self.path)

@@ -17,7 +17,7 @@ from disk import Disk, run
 
 GIB = 1 << 30
 DAY_S = 86400
-VARIANTS = ('encrypted', 'bucket', 'only-bucket')
+VARIANTS = ('encrypted', 'bucket', 'only-bucket', 'btrfs', 'small-files')
 CRASH = re.compile(r'.*(the worker (crashed|exited)|[Aa]ssertion).*')
 
 
@@ -59,6 +59,9 @@ class Machine:
             os.mkdir(path)
         self.system = Disk(self.directory, 'system', 2 * GIB)
         self.data = self.system.path + '/vstack'
+        if 'small-files' in self.settings.variants:  # They go to the nodes when half of this disk is used.
+            run('fallocate', '-l', str(GIB), self.system.path + '/ballast')
+            run('sync', '--file-system', self.system.path)
         for _ in range(5 if self.has_disks else 0):
             self.new_disk()
         if 'encrypted' in self.settings.variants:  # Every command finds the key as a credential of systemd.
@@ -137,7 +140,8 @@ class Machine:
 
     def new_disk(self):
         self.disks_made += 1
-        self.disks.append(Disk(self.directory, f'disk{self.disks_made}', GIB, is_xfs=self.disks_made % 2 == 0))
+        file_system = 'btrfs' if 'btrfs' in self.settings.variants else ('xfs', 'ext4')[self.disks_made % 2]
+        self.disks.append(Disk(self.directory, f'disk{self.disks_made}', GIB, file_system=file_system))
         return self.disks[-1]
 
     def erase(self, disk):
