@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -20,6 +20,7 @@
 # guard.tar.xz is a data directory with files that have left an archive; beside it is a mirror with a staged file.
 # effects.tar.xz is a data directory whose log has effects, and whose registers were salvaged from the indexes.
 # alarms.tar.xz is a data directory with a silent hold, an alarm and running time; beside it is a mirror with checksums and settings.
+# raised.tar.xz is a data directory whose nodes have version 3 of store.id.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -213,6 +214,14 @@ make_crc64() {
     pack crc64
 }
 
+make_raised() {
+    vs_mount
+    lines 1 4000 >"$MNT/long.ts"
+    describe raised
+    vs_kill9
+    pack raised
+}
+
 make_fence() {
     vs_mount
     mkdir "$DATA/nodes/n6"
@@ -330,7 +339,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

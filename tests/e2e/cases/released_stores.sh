@@ -165,11 +165,11 @@ for released in "$ROOT"/tests/released/*/holds.tar.xz; do
     rm -rf "$DATA"
 done
 
-# Fragments with CRC-64 digests pass a salvage and a scrub.
-for released in "$ROOT"/tests/released/*/crc64.tar.xz; do
+# Fragments with CRC-64 digests pass a salvage and a scrub, with both later versions of store.id.
+for released in "$ROOT"/tests/released/*/{crc64,raised}.tar.xz; do
     echo "== $released"
     unpack "$released"
-    DATA=$CASE_DIR/crc64
+    DATA=$CASE_DIR/$(basename "$released" .tar.xz)
     rm -rf "$DATA/meta" "$DATA"/nodes/*/scrub
     vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out" || last_moment "$CASE_DIR/salvage.out" ||
         fail "salvage: $(cat "$CASE_DIR/salvage.out")"
