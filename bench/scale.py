@@ -2,10 +2,10 @@
 """What routine work costs in a large library on 12 disks; see docs/PERFORMANCE.md.
 
     bench/scale.py DIR [--chunks 1e5 1e6 1e7] [--records 2e4 1e5] [--salvages 1e6 1e7] [--file-chunks 1024]
-                   [--wait 70] [--json]
+                   [--small-files 1e5 1e6] [--wait 70] [--json]
 
 Each library is built below DIR by scale_library, measured through a real mount, and removed. DIR needs about 1 KB for
-each of --chunks and --salvages, and 45 KB for each of --records. VSTACKFS names the program to measure, and
+each of --chunks and --salvages, and 45 KB for each of --records and --small-files. VSTACKFS names the program to measure, and
 SCALE_LIBRARY the builder.
 """
 
@@ -31,6 +31,7 @@ ROUNDS = 5
 IDLE_SHARE = 0.03  # of one core
 LIMIT_S = 1800
 MIB = 1 << 20
+INLINE_BYTES, INLINE_BUDGET_BYTES = 64 << 10, 1 << 30
 Figures = dict[str, float]
 
 
@@ -125,6 +126,10 @@ class Library:
             return self.cpu_s() - before < IDLE_SHARE and self.status().get("metadata_copy_lag_ms") == 0
 
         wait_for("an idle mount", is_idle, 0)
+
+    def payload_bytes(self) -> int:
+        nodes = json.loads((self.mount / ".vstack/status").read_text())["nodes"]
+        return sum(int(node["fragment_bytes"]) for node in nodes)
 
     def status(self) -> dict[str, int]:
         """The numbers of the status report, with dotted names."""
@@ -250,6 +255,36 @@ def measure_recovery(lib: Library, chunks: int, _wait_s: float) -> Figures:
     return figures
 
 
+def measure_small_files(lib: Library, files: int, _wait_s: float) -> Figures:
+    """The builder makes those on the nodes. The others, up to the budget of the metadata, are written."""
+    written = min(files // 2, INLINE_BUDGET_BYTES // INLINE_BYTES)
+    lib.file_chunks = 1
+    lib.build("--records", chunks=files - written)
+    lib.start("-o", "ro")
+    built_bytes = lib.payload_bytes()
+    lib.stop()
+    lib.start()
+    for number in range(written):
+        folder = lib.mount / f"frames{number // 1000}"
+        folder.mkdir(exist_ok=True)
+        (folder / f"{number}.jpg").write_bytes(os.urandom(INLINE_BYTES))
+    lib.settle()
+    figures = {"snapshot and log on the nodes, MiB": (lib.payload_bytes() - built_bytes) / MIB}
+    lib.stop()
+    figures["metadata, MiB"] = disk_bytes(lib.data / "meta") / MIB
+    shutil.rmtree(lib.data / "meta")
+    lib.evict()
+    began = time.monotonic()
+    run(PROGRAM, "recover", "--yes", "--data", lib.data)
+    figures["`recover`, s"] = time.monotonic() - began
+    lib.start()
+    found = sum(len(names) for _, _, names in os.walk(lib.mount))
+    if found != files:
+        sys.exit(f"scale: recover has brought back {found} of {files} files")
+    lib.kill()
+    return figures
+
+
 def measure(args: argparse.Namespace, how: Callable[[Library, int, float], Figures], chunks: int) -> Figures:
     with tempfile.TemporaryDirectory(dir=args.dir, prefix="scale-") as folder:
         lib = Library(Path(folder).resolve(), args.file_chunks)
@@ -276,12 +311,14 @@ def main() -> None:
     parser.add_argument("--chunks", nargs="*", type=float, default=[1e5, 1e6, 1e7], help="libraries without payloads")
     parser.add_argument("--records", nargs="*", type=float, default=[2e4, 1e5], help="libraries with tiny payloads")
     parser.add_argument("--salvages", nargs="*", type=float, default=[1e6, 1e7], help="libraries that are salvaged")
+    parser.add_argument("--small-files", nargs="*", type=float, default=[], help="libraries of so many small files")
     parser.add_argument("--file-chunks", type=int, default=1024, help="chunks in each file, at most 1,024")
     parser.add_argument("--wait", type=float, default=70, help="seconds for which writes are counted after the renames")
     parser.add_argument("--json", action="store_true")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    parts = (measure_routine, args.chunks), (measure_recovery, args.records), (measure_salvage, args.salvages)
+    parts = ((measure_routine, args.chunks), (measure_recovery, args.records), (measure_salvage, args.salvages),
+             (measure_small_files, args.small_files))
     for how, sizes in parts:
         columns = {int(size): measure(args, how, int(size)) for size in sizes}
         if args.json:

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# The memory of a mount stops growing while files are created and deleted, with the trash on.
+# limit: 3600
+. "$(dirname "$0")/../lib.sh"
+
+ROUNDS=${ROUNDS:-10} FILES_PER_ROUND=48000
+INDEX_BYTES_PER_FILE=96 # Its creation and its deletion stay in the index of the trash until they expire.
+
+anonymous_kib() { awk '/^RssAnon/ { print $2 }' "/proc/$(vs_worker_pid)/status"; }
+churn() {
+    python3 - "$MNT" "$1" $FILES_PER_ROUND <<'PY'
+import os, sys
+for first in range(0, int(sys.argv[3]), 500):
+    paths = [f'{sys.argv[1]}/{sys.argv[2]}-{first + n}' for n in range(500)]
+    for path in paths:
+        with open(path, 'wb') as file:
+            file.write(os.urandom(200))
+    for path in paths:
+        os.unlink(path)
+PY
+}
+
+vs_mount
+sizes=()
+for round in $(seq "$ROUNDS"); do
+    churn "$round"
+    sizes+=("$(anonymous_kib)")
+    echo "$((round * FILES_PER_ROUND)) files: $((sizes[-1] / 1024)) MiB"
+done
+at_most "KiB of growth in the last three rounds" $((sizes[-1] - sizes[-4])) $((3 * FILES_PER_ROUND * INDEX_BYTES_PER_FILE / 1024))
+vs_umount
