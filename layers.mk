@@ -157,7 +157,7 @@ ROOMS += node/directory
 # A node on a local disk: superblock files
 ROOMS += node/disk
 
-# What a node knows of its physical disk: standby, SMART data, and the history of its faults
+# What a node knows of its physical disk: standby, SMART data, its faults, and when to read it
 ROOMS += node/drive
 
 # The interface common to all kinds of node; fragments

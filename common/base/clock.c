@@ -31,6 +31,11 @@ const struct vs_clock vs_clock_system = {
     .real_ns = system_real_ns,
 };
 
+int64_t vs_thread_cpu_ns(void)
+{
+    return clock_read(CLOCK_THREAD_CPUTIME_ID);
+}
+
 int64_t vs_uptime_s(void)
 {
     return clock_read(CLOCK_MONOTONIC_COARSE) / VS_NS_PER_S;

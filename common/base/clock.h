@@ -27,6 +27,9 @@ static inline int64_t vs_real_ns(const struct vs_clock *c)
     return c->real_ns(c);
 }
 
+/* Return the CPU time of the calling thread. */
+int64_t vs_thread_cpu_ns(void);
+
 /* Return the whole seconds for which the machine has run, without the time in suspend. They measure
  * days of running time, and never a timeout. */
 int64_t vs_uptime_s(void);

@@ -27,7 +27,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include "common/os/thread.h"
 
 #include <stdlib.h>

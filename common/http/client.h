@@ -22,7 +22,7 @@
  * If the server closed a connection while it was idle, the request is sent once more on a new one,
  * unless a part of an answer had come. Requests must therefore be idempotent.
  *
- * Time in which this process was not scheduled counts for no timeout (common/os/lost_time.h).
+ * Time in which this process was not scheduled counts for no timeout (common/http/lost_time.h).
  * A timeout closes the connection. After HTTP_SILENT_TIMEOUTS of them in a row, the host gets only
  * one request every HTTP_SILENT_PROBE_MS, and the others wait in its queue, until one is answered.
  *

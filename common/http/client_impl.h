@@ -42,7 +42,7 @@ bool http_slot_leave(struct http_slot *s, struct http_request *rest);
 /* Send and receive what is possible. If there is nothing to do, sleep until http_transport_wake()
  * is called or the monotonic time is `until_ns`. */
 void http_transport_run(struct http_transport *t, int64_t until_ns);
-/* Report the time in which the I/O thread was not scheduled (common/os/lost_time.h). */
+/* Report the time in which the I/O thread was not scheduled (common/http/lost_time.h). */
 void http_transport_note_delays(struct http_transport *t);
 /* End the sleep of http_transport_run(), or its next sleep. Any thread may call this. */
 void http_transport_wake(struct http_transport *t);

@@ -6,7 +6,7 @@
 #include "common/http/answer.h"
 #include "common/http/client_impl.h"
 #include "common/http/libcurl.h"
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 
 #include <pthread.h>
 #include <stdatomic.h>

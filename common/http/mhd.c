@@ -41,8 +41,8 @@
 #define TLS_PRIORITIES          "NORMAL:-VERS-ALL:+VERS-TLS1.3"
 #define TLS_PRIORITIES_NO_AES                                                                      \
     TLS_PRIORITIES                                                                                 \
-        ":-CIPHER-ALL:+CHACHA20-POLY1305:+AES-128-GCM:+AES-256-GCM"                                \
-        ":-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1:%SERVER_PRECEDENCE"
+    ":-CIPHER-ALL:+CHACHA20-POLY1305:+AES-128-GCM:+AES-256-GCM"                                    \
+    ":-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1:+GROUP-SECP384R1:%SERVER_PRECEDENCE"
 #define TLS_OPTIONS 4 /* number of options that only a server with a certificate has */
 
 /* ---- calls from libmicrohttpd ---- */

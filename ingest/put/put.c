@@ -8,7 +8,7 @@
  * counted; fragments of a superseded generation that became durable are deleted. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include "ingest/put/chunk.h"
 
 #include <stdlib.h>

@@ -10,7 +10,6 @@
  * only where the set has one store, else -EIO). The error of a failed upload is sticky: every later
  * call returns it. The chunks before the failed one are still stored, and can be committed
  * (ingest/put/pause.h). upload_free() gives up what the upload has stored.
- *
  * Memory: all uploads of an env share one budget (buffers of bytes not yet durable). Above it an
  * append is still taken, but the caller is told to wait. So memory exceeds the budget by at most
  * one append for each upload.

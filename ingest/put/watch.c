@@ -7,7 +7,7 @@
  * wait, and fail after UP_STALL_MS, unless they wait for buckets that take puts. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include "common/os/min_timeout.h"
 #include "ingest/put/chunk.h"
 

@@ -13,7 +13,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include "common/os/min_timeout.h"
 #include "meta/model/format.h"
 

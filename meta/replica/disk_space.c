@@ -9,7 +9,7 @@
 #include "common/os/free_space.h"
 #include "common/os/thread.h"
 #include "meta/kv/reserve.h"
-#include "meta/model/small_files.h"
+#include "meta/names/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>

@@ -2,7 +2,7 @@
  * when the replica is made. Also handles changes of the members. */
 #include "common/base/err.h"
 #include "meta/model/format.h"
-#include "meta/model/small_files.h"
+#include "meta/names/small_files.h"
 #include "meta/replica/replica_impl.h"
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #include "common/base/err.h"
 #include "common/os/conf.h"
 #include "node/daemon/metas.h"
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 
 struct node_options {
     const char *id, *listen, *data, *domain; /* point into argv; `domain` is "" if not given */

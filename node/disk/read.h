@@ -3,7 +3,7 @@
 #define VS_NODE_DISK_READ_H
 
 #include "node/disk/index.h"
-#include "node/disk/read_queue.h"
+#include "node/drive/read_queue.h"
 #include "node/store/store_hold.h"
 
 struct sb_store;

@@ -20,7 +20,7 @@
 
 #include "common/base/clock.h"
 #include "common/os/file_io.h"
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 #include "node/store/chunk_store.h"
 
 #define SB_FILE_BYTES_MIN     (64ull << 20)

@@ -63,7 +63,7 @@ struct store_put {
 };
 
 /* A hard disk queues the reads that are not needed now, and serves them in order of place
- * (node/disk/read_queue.h). Other stores ignore the priority. */
+ * (node/drive/read_queue.h). Other stores ignore the priority. */
 enum store_priority {
     STORE_READ_NOW,
     STORE_READ_SOON,  /* prefetch for a player */

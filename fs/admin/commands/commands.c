@@ -330,7 +330,8 @@ const struct cli_command cli_commands[] = {
       "--scrub-window. An unfinished pass is continued. Damaged fragments are repaired. "
       "vstackfs status shows the progress; --wait waits for the end.",
       "vstackfs scrub n2" },
-    { "gc", "[MOUNT]", cli_gc, "--yes --give-up-files --json --mount", "list or delete orphaned fragments",
+    { "gc", "[MOUNT]", cli_gc, "--yes --give-up-files --json --mount",
+      "list or delete orphaned fragments",
       "Counts the fragments that the metadata does not refer to, and names the files among "
       "them. Garbage collection is "
       "automatic, except during a deletion hold, as after a restore.",

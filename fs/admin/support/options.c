@@ -4,7 +4,7 @@
 #include "fs/admin/support/options.h"
 #include "common/base/err.h"
 #include "common/cluster/json.h"
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 #include <string.h>
 
 #define AT(field)   CONF_FIELD(struct cli_args, field)
@@ -106,7 +106,8 @@ static const struct conf_option options[] = {
     { "--yes", conf_switch, AT(yes), FORMAT_HELP, .command = "node" },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
     { "--give-up-files", conf_switch, AT(give_up_files),
-      "With --yes: also delete the files that are on the nodes, but not in the metadata.", .command = "gc" },
+      "With --yes: also delete the files that are on the nodes, but not in the metadata.",
+      .command = "gc" },
     { "--give-up-files", conf_switch, AT(give_up_files),
       "Go ahead even if files cannot be read without the removed disks. They are lost." },
     { "--original PATH", conf_text, AT(original),

@@ -3,7 +3,7 @@
 #define VS_FS_MOUNT_INODE_VSFS_OPTIONS_H
 
 #include "common/crypt/key_source.h"
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 #include "node/store/store_set.h"
 
 struct vsfs_options {

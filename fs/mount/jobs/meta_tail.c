@@ -430,16 +430,6 @@ static void sleep_until(struct meta_tail *t, int64_t until_ns)
         ;
 }
 
-/* Let further changes join the record, unless somebody waits for it. */
-static void gather_until(struct meta_tail *t, int64_t until_ns)
-{
-    VS_LOCK_SCOPE(&t->lock);
-
-    while (!t->stop && !t->is_awaited && vs_cond_wait_until(&t->woken, &t->lock, until_ns))
-        ;
-    t->is_awaited = false;
-}
-
 /* Write pending entries if a user would miss one of them, or there are many. With `all` the mount
  * stops: write until none is due, and leave no more than the next start can read again. */
 static int write_due(struct meta_tail *t, bool all)
@@ -514,7 +504,7 @@ static void tail_step(struct meta_tail *t)
         r = follow(t, wait_ms);
     s = meta_tail_state(t);
     if (s.needed_ns != 0 && r >= 0) {
-        gather_until(t, s.needed_ns + META_TAIL_GATHER_MS * VS_NS_PER_MS);
+        meta_tail_gather_until(t, s.needed_ns + META_TAIL_GATHER_MS * VS_NS_PER_MS);
         for (r = 1; r == 1 && !meta_tail_state(t).is_full;)
             r = follow(t, 0);
     }

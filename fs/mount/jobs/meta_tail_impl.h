@@ -40,5 +40,7 @@ struct meta_tail {
 
 /* Notify the garbage collector of the slot up to which the nodes have every change. This blocks. */
 void meta_tail_notify_collector(struct meta_tail *t);
+/* Let further changes join the next record, unless somebody waits for it. */
+void meta_tail_gather_until(struct meta_tail *t, int64_t until_ns);
 
 #endif

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/memory_size.h"
+#include "common/os/thread.h"
 #include "fs/mount/jobs/meta_tail_impl.h"
 #include "fs/mount/jobs/tail_owner.h"
 #include "meta/gc/log_gate.h"
@@ -115,6 +116,15 @@ bool meta_tail_has_slot(struct meta_tail *t, uint64_t slot)
     t->is_awaited = true;
     pthread_cond_broadcast(&t->woken);
     return false;
+}
+
+void meta_tail_gather_until(struct meta_tail *t, int64_t until_ns)
+{
+    VS_LOCK_SCOPE(&t->lock);
+
+    while (!t->stop && !t->is_awaited && vs_cond_wait_until(&t->woken, &t->lock, until_ns))
+        ;
+    t->is_awaited = false;
 }
 
 /* The owner of the log stores no resume point beyond a change of the keys before a snapshot has

@@ -22,14 +22,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define GATHER_NS    (200 * VS_NS_PER_MS) /* replacements are judged together */
-#define RETRY_NS     (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
-#define POLL_NS      (20 * VS_NS_PER_MS)
-#define DEBT_POLL_NS (200 * VS_NS_PER_MS)
-#define REFRESH_NS   (500 * VS_NS_PER_MS)
+#define GATHER_NS     (200 * VS_NS_PER_MS) /* replacements are judged together */
+#define RETRY_NS      (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
+#define POLL_NS       (20 * VS_NS_PER_MS)
+#define DEBT_POLL_NS  (200 * VS_NS_PER_MS)
+#define DEBT_ROUND_NS (5 * VS_NS_PER_S)
+#define REFRESH_NS    (500 * VS_NS_PER_MS)
 /* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
-#define SETTLE_NS    (3 * VS_NS_PER_S)
-#define COLLECT_NS   (60 * VS_NS_PER_S)
+#define SETTLE_NS     (3 * VS_NS_PER_S)
+#define COLLECT_NS    (60 * VS_NS_PER_S)
 
 struct trash_keeper {
     struct vsfs *fs;
@@ -51,7 +52,9 @@ struct trash_keeper {
     bool has_freed;        /* the last round has freed space, so another one may, too */
     bool is_refused;       /* a node has refused a chunk since the last round began */
     bool has_query;
-    struct yield_debt debt; /* Only the worker changes it. */
+
+    pthread_mutex_t debt_lock;
+    struct yield_debt debt;
 };
 
 static void schedule(struct trash_keeper *k, int64_t delay_ns)
@@ -176,25 +179,9 @@ static bool has_waiting_chunk(struct trash_keeper *k)
     return k->awaited > k->ended;
 }
 
-/* Let the collector work for a moment, update `space`, and return by how much it has grown. Only
- * increases count, because uploads use the space meanwhile. */
-static uint64_t space_poll(struct trash_keeper *k, struct space *space)
-{
-    const uint64_t before = space->free_bytes;
-
-    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
-    (void)vs_worker_sleep(&k->worker, POLL_NS);
-    *space = space_refresh(k->fs);
-    if (space->free_bytes <= before)
-        return 0;
-    VS_LOCK_SCOPE(&k->lock);
-    k->debt.gained_bytes += space->free_bytes - before;
-    return space->free_bytes - before;
-}
-
-/* Return the capacity of a file system (yield_debt.h). *ret_node is one of its nodes, or NULL if
- * none is up. */
-static uint64_t device_capacity(struct store_set *set, uint64_t device, const char **ret_node)
+/* *ret_node is a node on that file system, or NULL if none is up. */
+static struct yield_reading device_read(struct store_set *set, uint64_t device,
+                                        const char **ret_node)
 {
     uint64_t free_bytes = 0, payload_bytes = 0;
 
@@ -209,53 +196,56 @@ static uint64_t device_capacity(struct store_set *set, uint64_t device, const ch
         free_bytes = h.free_bytes > free_bytes ? h.free_bytes : free_bytes;
         payload_bytes += h.payload_bytes;
     }
-    return free_bytes + payload_bytes;
+    return (struct yield_reading){ free_bytes + payload_bytes, free_bytes, vs_uptime_s() };
 }
 
-/* A debt matters only while space is low. */
-static enum yield_debt_state debt_judge(struct trash_keeper *k, const struct space *space,
-                                        const char **ret_node)
+/* A debt matters only while space is low, and while its disk is up. */
+static enum yield_debt_state debt_update(struct trash_keeper *k, const struct space *space,
+                                         const char **ret_node)
 {
-    struct yield_debt debt;
-    uint64_t capacity_bytes;
-
-    pthread_mutex_lock(&k->lock);
-    debt = k->debt;
-    pthread_mutex_unlock(&k->lock);
-    if (debt.owed_bytes == 0 || space->free_bytes >= space->wanted_bytes)
-        return YIELD_DEBT_PAID;
-    capacity_bytes = device_capacity(&k->fs->stores, debt.device, ret_node);
-    if (*ret_node == NULL)
-        return YIELD_DEBT_PAID;
-    return yield_debt_judge(&debt, capacity_bytes, vs_uptime_s());
-}
-
-/* Forget a debt in time, or what other programs write later would make it look unpaid. */
-static void debt_forget_if_paid(struct trash_keeper *k, const struct space *space)
-{
-    const bool is_space_low = space->free_bytes < space->wanted_bytes;
-    uint64_t capacity_bytes;
-    const char *node;
+    struct yield_reading now;
+    VS_LOCK_SCOPE(&k->debt_lock);
 
     if (k->debt.owed_bytes == 0)
-        return;
-    capacity_bytes = device_capacity(&k->fs->stores, k->debt.device, &node);
-    if (is_space_low && !yield_debt_can_be_forgotten(&k->debt, capacity_bytes, vs_uptime_s()))
-        return;
-    VS_LOCK_SCOPE(&k->lock);
+        return YIELD_DEBT_PAID;
+    now = device_read(&k->fs->stores, k->debt.device, ret_node);
+    if (*ret_node != NULL && space->free_bytes < space->wanted_bytes)
+        return yield_debt_update(&k->debt, &now);
     k->debt = (struct yield_debt){ .owed_bytes = 0 };
+    return YIELD_DEBT_PAID;
+}
+
+static bool is_debt_undecided(struct trash_keeper *k)
+{
+    VS_LOCK_SCOPE(&k->debt_lock);
+
+    return k->debt.owed_bytes > 0 && !k->debt.is_overdue;
+}
+
+/* Let the collector work for a moment, update `space`, and return by how much it has grown. Only
+ * increases count, because uploads use the space meanwhile. */
+static uint64_t space_poll(struct trash_keeper *k, struct space *space)
+{
+    const uint64_t before = space->free_bytes;
+    const char *node;
+
+    collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
+    (void)vs_worker_sleep(&k->worker, POLL_NS);
+    *space = space_refresh(k->fs);
+    (void)debt_update(k, space, &node);
+    return space->free_bytes > before ? space->free_bytes - before : 0;
 }
 
 /* Wait for space that is on its way, as long as an upload needs it. Returns the state then. */
 static enum yield_debt_state debt_await(struct trash_keeper *k, struct space *space)
 {
     const char *node;
-    enum yield_debt_state state = debt_judge(k, space, &node);
+    enum yield_debt_state state = debt_update(k, space, &node);
 
     while (state == YIELD_DEBT_PENDING && has_waiting_chunk(k) && !k->is_stopping) {
         (void)vs_worker_sleep(&k->worker, DEBT_POLL_NS);
         (void)space_poll(k, space);
-        state = debt_judge(k, space, &node);
+        state = debt_update(k, space, &node);
     }
     collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, false);
     return state;
@@ -269,7 +259,7 @@ const char *trash_keeper_node_keeping_space(struct trash_keeper *k)
     if (k == NULL || k->is_unused)
         return NULL;
     space = space_find(&k->fs->stores);
-    return debt_judge(k, &space, &node) == YIELD_DEBT_OVERDUE ? node : NULL;
+    return debt_update(k, &space, &node) == YIELD_DEBT_OVERDUE ? node : NULL;
 }
 
 /* Wait until the files that are already deleted are collected, and update `space`. With many small
@@ -322,10 +312,11 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
     const bool can_yield = s->bytes > s->held_bytes;
     const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused;
     struct space space = space_find(&k->fs->stores);
-    uint64_t wanted, freed, capacity_bytes;
+    struct yield_reading before;
+    uint64_t wanted, freed;
     const char *node;
 
-    debt_forget_if_paid(k, &space);
+    (void)debt_update(k, &space, &node);
     if (!is_wanted || (!can_yield && !k->is_settling) ||
         (space.free_bytes >= space.wanted_bytes && !is_refused))
         return false;
@@ -341,7 +332,7 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         return false;
     if (space.free_bytes >= space.wanted_bytes)
         return true;
-    capacity_bytes = device_capacity(&k->fs->stores, space.device, &node);
+    before = device_read(&k->fs->stores, space.device, &node);
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
     freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
@@ -349,9 +340,9 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         return k->is_settling;
     }
     freed = (freed < wanted ? freed : wanted) * 100 / (space.file_bytes_per_100 + 1);
-    pthread_mutex_lock(&k->lock);
-    yield_debt_add(&k->debt, space.device, capacity_bytes, freed, vs_uptime_s());
-    pthread_mutex_unlock(&k->lock);
+    pthread_mutex_lock(&k->debt_lock);
+    yield_debt_add(&k->debt, space.device, &before, freed);
+    pthread_mutex_unlock(&k->debt_lock);
     (void)space_await(k, space, freed / 2);
     k->is_settling = true;
     return true;
@@ -459,6 +450,8 @@ static void keeper_round(struct trash_keeper *k, bool is_refused)
     pthread_mutex_unlock(&k->lock);
     if (!is_used)
         return;
+    if (is_debt_undecided(k))
+        schedule(k, DEBT_ROUND_NS);
     trash_yield_small(&k->yield, &s);
     keeper_judge(k);
     is_expiry_due = vs_uptime_s() >= k->expiry_s || s.days == 0;
@@ -555,6 +548,7 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
     k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
     trash_expiry_init(&k->expiry, fs, &k->is_stopping);
     pthread_mutex_init(&k->lock, NULL);
+    pthread_mutex_init(&k->debt_lock, NULL);
     *ret = k;
     vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);
     return 0;
@@ -572,6 +566,7 @@ void trash_keeper_free(struct trash_keeper *k)
 {
     if (k == NULL)
         return;
+    pthread_mutex_destroy(&k->debt_lock);
     pthread_mutex_destroy(&k->lock);
     free(k);
 }

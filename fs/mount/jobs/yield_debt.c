@@ -9,44 +9,52 @@ static uint64_t unseen_bytes(const struct yield_debt *d)
     return d->owed_bytes > d->gained_bytes ? d->owed_bytes - d->gained_bytes : 0;
 }
 
-static bool has_capacity_fallen(const struct yield_debt *d, uint64_t capacity_bytes)
+static bool has_capacity_fallen(const struct yield_debt *d, const struct yield_reading *now)
 {
-    return capacity_bytes + unseen_bytes(d) / 2 < d->capacity_bytes;
+    return now->capacity_bytes + unseen_bytes(d) / 2 < d->capacity_bytes;
 }
 
-static bool is_due(const struct yield_debt *d, int64_t now_s)
+static bool is_due(const struct yield_debt *d, const struct yield_reading *now)
 {
-    return now_s - d->yielded_s >= YIELD_DEBT_ARRIVAL_S;
+    return now->time_s - d->yielded_s >= YIELD_DEBT_ARRIVAL_S;
 }
 
-bool yield_debt_can_be_forgotten(const struct yield_debt *d, uint64_t capacity_bytes, int64_t now_s)
+static bool is_settled(const struct yield_debt *d, const struct yield_reading *now)
 {
     const uint64_t share_bytes = d->owed_bytes / GAIN_SHARE;
     const bool has_seen_nearly_all = unseen_bytes(d) <= share_bytes;
     const bool has_seen_some = d->gained_bytes >= share_bytes;
-    const bool is_measurable = d->owed_bytes >= YIELD_DEBT_MEASURABLE_BYTES || is_due(d, now_s);
+    const bool is_measurable = d->owed_bytes >= YIELD_DEBT_MEASURABLE_BYTES || is_due(d, now);
 
-    return has_seen_nearly_all || (has_seen_some && is_due(d, now_s)) ||
-           (is_measurable && !has_capacity_fallen(d, capacity_bytes));
+    if (has_seen_nearly_all || (has_seen_some && is_due(d, now)))
+        return true;
+    return !d->is_overdue && is_measurable && !has_capacity_fallen(d, now);
 }
 
-enum yield_debt_state yield_debt_judge(const struct yield_debt *d, uint64_t capacity_bytes,
-                                       int64_t now_s)
+enum yield_debt_state yield_debt_update(struct yield_debt *d, const struct yield_reading *now)
 {
-    const bool is_missing =
-        unseen_bytes(d) >= YIELD_DEBT_BYTES_MIN && has_capacity_fallen(d, capacity_bytes);
+    bool is_missing;
 
-    if (!is_missing || yield_debt_can_be_forgotten(d, capacity_bytes, now_s))
-        return YIELD_DEBT_PAID;
-    return is_due(d, now_s) ? YIELD_DEBT_OVERDUE : YIELD_DEBT_PENDING;
+    if (now->free_bytes > d->free_bytes)
+        d->gained_bytes += now->free_bytes - d->free_bytes;
+    d->free_bytes = now->free_bytes;
+    if (is_settled(d, now))
+        *d = (struct yield_debt){ .owed_bytes = 0 };
+    is_missing = unseen_bytes(d) >= YIELD_DEBT_BYTES_MIN && has_capacity_fallen(d, now);
+    if (is_missing && is_due(d, now))
+        d->is_overdue = true;
+    if (d->is_overdue)
+        return YIELD_DEBT_OVERDUE;
+    return is_missing ? YIELD_DEBT_PENDING : YIELD_DEBT_PAID;
 }
 
-void yield_debt_add(struct yield_debt *d, uint64_t device, uint64_t capacity_bytes, uint64_t bytes,
-                    int64_t now_s)
+void yield_debt_add(struct yield_debt *d, uint64_t device, const struct yield_reading *before,
+                    uint64_t bytes)
 {
     /* Small yields add up until they can be judged. */
-    if (d->device != device || yield_debt_can_be_forgotten(d, capacity_bytes, now_s))
-        *d = (struct yield_debt){ .device = device, .capacity_bytes = capacity_bytes };
+    if (d->device != device || d->owed_bytes == 0)
+        *d = (struct yield_debt){ .device = device, .capacity_bytes = before->capacity_bytes };
+    d->free_bytes = before->free_bytes;
     d->owed_bytes += bytes;
-    d->yielded_s = now_s;
+    d->yielded_s = before->time_s;
 }

@@ -19,13 +19,20 @@
 #define YIELD_DEBT_MEASURABLE_BYTES (UINT64_C(128) << 20)
 #define YIELD_DEBT_ARRIVAL_S        60 /* two commits of btrfs */
 
+struct yield_reading {
+    uint64_t capacity_bytes, free_bytes;
+    int64_t time_s; /* by a monotonic clock */
+};
+
 /* Zeroed: nothing is owed. */
 struct yield_debt {
     uint64_t device;         /* the file system that was low on space */
     uint64_t capacity_bytes; /* before the first yield */
     uint64_t owed_bytes;     /* what the yields should free there */
     uint64_t gained_bytes;   /* sum of the increases of the free space that were seen */
-    int64_t yielded_s;       /* of the last yield, by a monotonic clock */
+    uint64_t free_bytes;     /* of the last reading */
+    int64_t yielded_s;       /* time of the last yield */
+    bool is_overdue;         /* From then on, only a gain settles it. */
 };
 
 enum yield_debt_state {
@@ -34,13 +41,11 @@ enum yield_debt_state {
     YIELD_DEBT_OVERDUE,
 };
 
-/* For these two, `capacity_bytes` is that of d->device now. */
-bool yield_debt_can_be_forgotten(const struct yield_debt *d, uint64_t capacity_bytes,
-                                 int64_t now_s);
-enum yield_debt_state yield_debt_judge(const struct yield_debt *d, uint64_t capacity_bytes,
-                                       int64_t now_s);
-/* The trash has yielded for `bytes` on a file system, which had this capacity just before. */
-void yield_debt_add(struct yield_debt *d, uint64_t device, uint64_t capacity_bytes, uint64_t bytes,
-                    int64_t now_s);
+/* Follow the debt with a reading of d->device, and forget it once it is settled. Do that every few
+ * seconds until then, or what other programs write later would make it look unpaid. */
+enum yield_debt_state yield_debt_update(struct yield_debt *d, const struct yield_reading *now);
+/* The trash has yielded for `bytes` on a file system. */
+void yield_debt_add(struct yield_debt *d, uint64_t device, const struct yield_reading *before,
+                    uint64_t bytes);
 
 #endif

@@ -2,7 +2,7 @@
 #include "fs/mount/write/small_files.h"
 #include "common/base/log.h"
 #include "meta/model/format.h"
-#include "meta/model/small_files.h"
+#include "meta/names/small_files.h"
 #include <string.h>
 
 #define REFRESH_BYTES (UINT64_C(256) << 10)

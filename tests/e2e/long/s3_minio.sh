@@ -57,10 +57,10 @@ vs_mount --disk s3://locked/library --endpoint "$ENDPOINT" --credentials "$KEYS"
 cp "$WORK/video" "$MNT/kept"
 cp "$WORK/video" "$MNT/deleted"
 await "$PATIENCE_S" warns
-stored=$(vs_status '.nodes[0].payload_bytes')
+stored=$(vs_status '.nodes[0].fragment_bytes')
 rm "$MNT/deleted"
 vs trash empty --mount "$MNT"
-await "$PATIENCE_S" status_is ".nodes[0].payload_bytes < $stored - $CHUNK" true
+await "$PATIENCE_S" status_is ".nodes[0].fragment_bytes < $stored - $CHUNK" true
 vs_remount
 same "$WORK/video" "$MNT/kept"
 await "$PATIENCE_S" status_is .state ok

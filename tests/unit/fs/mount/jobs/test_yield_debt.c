@@ -6,89 +6,106 @@
 
 #include <cmocka.h>
 
-#define MIB      (UINT64_C(1) << 20)
-#define CAPACITY (10000 * MIB)
-#define DEVICE   7
+#define MIB    (UINT64_C(1) << 20)
+#define DEVICE 7
+#define DUE_S  YIELD_DEBT_ARRIVAL_S
 
-static struct yield_debt owing(uint64_t bytes)
+/* Both sizes are in MiB, and relative to the time before the first yield. */
+static struct yield_reading reading(int capacity_change, int free_change, int64_t time_s)
 {
+    return (struct yield_reading){ (uint64_t)(10000 + capacity_change) * MIB,
+                                   (uint64_t)(1000 + free_change) * MIB, time_s };
+}
+
+static enum yield_debt_state update(struct yield_debt *d, int capacity_change, int free_change,
+                                    int64_t time_s)
+{
+    const struct yield_reading now = reading(capacity_change, free_change, time_s);
+
+    return yield_debt_update(d, &now);
+}
+
+static struct yield_debt owing(uint64_t mib)
+{
+    const struct yield_reading before = reading(0, 0, 0);
     struct yield_debt debt = { 0 };
 
-    yield_debt_add(&debt, DEVICE, CAPACITY, bytes, 0);
+    yield_debt_add(&debt, DEVICE, &before, mib * MIB);
     return debt;
 }
 
-static void space_that_has_arrived_is_forgotten(void **state)
+static void space_that_uploads_have_taken_has_arrived(void **state)
 {
-    const struct yield_debt debt = owing(200 * MIB);
+    struct yield_debt debt = owing(20);
 
     (void)state;
-    assert_int_equal(yield_debt_judge(&debt, CAPACITY, 1), YIELD_DEBT_PAID);
-    assert_true(yield_debt_can_be_forgotten(&debt, CAPACITY, 1));
+    assert_int_equal(update(&debt, 0, 0, 1), YIELD_DEBT_PAID);
+    assert_int_equal(update(&debt, 0, 0, DUE_S), YIELD_DEBT_PAID);
+    assert_int_equal(update(&debt, -900, -900, DUE_S + 1), YIELD_DEBT_PAID);
 }
 
-static void missing_space_is_pending_and_then_overdue(void **state)
+static void space_that_another_program_takes_later_has_arrived(void **state)
 {
-    const struct yield_debt debt = owing(200 * MIB);
-    const uint64_t capacity = CAPACITY - 200 * MIB;
+    struct yield_debt debt = owing(200);
 
     (void)state;
-    assert_int_equal(yield_debt_judge(&debt, capacity, 1), YIELD_DEBT_PENDING);
-    assert_int_equal(yield_debt_judge(&debt, capacity, YIELD_DEBT_ARRIVAL_S), YIELD_DEBT_OVERDUE);
-    assert_false(yield_debt_can_be_forgotten(&debt, capacity, YIELD_DEBT_ARRIVAL_S));
+    assert_int_equal(update(&debt, -100, 190, 1), YIELD_DEBT_PAID);
+    assert_int_equal(update(&debt, -900, -900, 2), YIELD_DEBT_PAID);
 }
 
-static void space_that_another_program_has_taken_was_paid(void **state)
+static void missing_space_is_overdue_until_a_gain_is_seen(void **state)
 {
-    struct yield_debt debt = owing(200 * MIB);
+    struct yield_debt debt = owing(20);
 
     (void)state;
-    debt.gained_bytes = 190 * MIB;
-    assert_int_equal(yield_debt_judge(&debt, CAPACITY - 900 * MIB, 1), YIELD_DEBT_PAID);
+    assert_int_equal(update(&debt, -20, 0, 1), YIELD_DEBT_PENDING);
+    assert_int_equal(update(&debt, -20, 0, DUE_S), YIELD_DEBT_OVERDUE);
+    assert_int_equal(update(&debt, 0, 0, DUE_S + 1), YIELD_DEBT_OVERDUE); /* uploads in progress */
+    assert_int_equal(update(&debt, -20, -100, DUE_S + 2), YIELD_DEBT_OVERDUE);
+    assert_int_equal(update(&debt, 0, -80, DUE_S + 3), YIELD_DEBT_PAID);
 }
 
 /* A commit came in the middle of the deletions, or the blocks are large. */
 static void the_rest_of_a_partial_gain_is_awaited_but_never_overdue(void **state)
 {
-    const uint64_t capacity = CAPACITY - 160 * MIB;
-    struct yield_debt debt = owing(200 * MIB);
+    struct yield_debt debt = owing(200);
 
     (void)state;
-    debt.gained_bytes = 40 * MIB;
-    assert_int_equal(yield_debt_judge(&debt, capacity, 1), YIELD_DEBT_PENDING);
-    assert_int_equal(yield_debt_judge(&debt, capacity, YIELD_DEBT_ARRIVAL_S), YIELD_DEBT_PAID);
+    assert_int_equal(update(&debt, -160, 40, 1), YIELD_DEBT_PENDING);
+    assert_int_equal(update(&debt, -160, 40, DUE_S), YIELD_DEBT_PAID);
 }
 
 static void uploads_in_progress_cannot_hide_small_yields_for_long(void **state)
 {
-    const uint64_t step = 4 * MIB, in_progress = 16 * MIB;
+    const int step = 4, in_progress = 16;
     struct yield_debt debt = owing(step);
-    uint64_t yielded = step;
 
     (void)state;
-    while (yield_debt_judge(&debt, CAPACITY - yielded + in_progress, 1) == YIELD_DEBT_PAID) {
+    for (int yielded = step; update(&debt, in_progress - yielded, 0, 1) == YIELD_DEBT_PAID;
+         yielded += step) {
+        const struct yield_reading before = reading(in_progress - yielded, 0, 1);
+
         assert_true(yielded <= 2 * in_progress);
-        yield_debt_add(&debt, DEVICE, CAPACITY - yielded + in_progress, step, 1);
-        yielded += step;
+        yield_debt_add(&debt, DEVICE, &before, step * MIB);
     }
 }
 
 static void another_file_system_has_its_own_debt(void **state)
 {
-    struct yield_debt debt = owing(200 * MIB);
+    const struct yield_reading before = reading(-5000, 0, 1);
+    struct yield_debt debt = owing(200);
 
     (void)state;
-    yield_debt_add(&debt, DEVICE + 1, 500 * MIB, 10 * MIB, 1);
-    assert_int_equal(debt.owed_bytes, 10 * MIB);
-    assert_int_equal(yield_debt_judge(&debt, 500 * MIB, 2), YIELD_DEBT_PAID);
+    yield_debt_add(&debt, DEVICE + 1, &before, 10 * MIB);
+    assert_int_equal(update(&debt, -5000, 0, 2), YIELD_DEBT_PAID);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(space_that_has_arrived_is_forgotten),
-        cmocka_unit_test(missing_space_is_pending_and_then_overdue),
-        cmocka_unit_test(space_that_another_program_has_taken_was_paid),
+        cmocka_unit_test(space_that_uploads_have_taken_has_arrived),
+        cmocka_unit_test(space_that_another_program_takes_later_has_arrived),
+        cmocka_unit_test(missing_space_is_overdue_until_a_gain_is_seen),
         cmocka_unit_test(the_rest_of_a_partial_gain_is_awaited_but_never_overdue),
         cmocka_unit_test(uploads_in_progress_cannot_hide_small_yields_for_long),
         cmocka_unit_test(another_file_system_has_its_own_debt),

@@ -1,5 +1,5 @@
 /* The window of the scrub: its syntax, local time, and how long a pass takes in it. */
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* scrub_schedule: parses the options of the scrub, and compares its window with the local time.
  * If the local time cannot be determined, the window counts as open. */
-#include "node/disk/scrub_schedule.h"
+#include "node/drive/scrub_schedule.h"
 
 #include "common/base/decimal.h"
 #include "common/base/err.h"

@@ -7,8 +7,8 @@
  * they expect a prompt response. An idle process has no additional wake-ups.
  *
  * Threads: a meter belongs to one thread; any thread may read the times. */
-#ifndef VS_COMMON_OS_LOST_TIME_H
-#define VS_COMMON_OS_LOST_TIME_H
+#ifndef VS_COMMON_HTTP_LOST_TIME_H
+#define VS_COMMON_HTTP_LOST_TIME_H
 
 #include "common/base/clock.h"
 

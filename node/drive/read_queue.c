@@ -1,6 +1,6 @@
 /* read_queue: a list in order of place, which is searched for each read; a disk is far slower.
  * Nothing here can fail. Pure. */
-#include "node/disk/read_queue.h"
+#include "node/drive/read_queue.h"
 
 #include <stddef.h>
 

@@ -6,8 +6,8 @@
  * their run. So a burst costs one seek per run, and no read starves.
  *
  * Pure. Threads: none; the owner serialises calls. */
-#ifndef VS_NODE_DISK_READ_QUEUE_H
-#define VS_NODE_DISK_READ_QUEUE_H
+#ifndef VS_NODE_DRIVE_READ_QUEUE_H
+#define VS_NODE_DRIVE_READ_QUEUE_H
 
 #include "common/base/list.h"
 #include <stdbool.h>

@@ -3,8 +3,8 @@
  *
  * The window is a range of the local time of day, so it follows daylight saving time and changes of
  * the clock. Threads: any. */
-#ifndef VS_NODE_DISK_SCRUB_SCHEDULE_H
-#define VS_NODE_DISK_SCRUB_SCHEDULE_H
+#ifndef VS_NODE_DRIVE_SCRUB_SCHEDULE_H
+#define VS_NODE_DRIVE_SCRUB_SCHEDULE_H
 
 #include "common/os/conf.h"
 

@@ -1,5 +1,5 @@
 /* lost_time: a sleep that was not planned stands in for a thread that was not scheduled. */
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

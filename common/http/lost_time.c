@@ -1,8 +1,7 @@
 /* lost_time: see the header. */
-#include "common/os/lost_time.h"
+#include "common/http/lost_time.h"
 #include "common/base/cleanup.h"
 #include <pthread.h>
-#include <time.h>
 
 #define DELAY_NS_MIN (2 * VS_NS_PER_MS) /* Timers and wake-ups are always a little late. */
 
@@ -29,14 +28,6 @@ static void add_delay(int64_t delay_ns, int64_t now_ns)
     counted_until_ns = now_ns;
 }
 
-static int64_t thread_cpu_ns(void)
-{
-    struct timespec t = { 0 };
-
-    (void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-    return t.tv_sec * VS_NS_PER_S + t.tv_nsec;
-}
-
 void lost_time_note_sleep(struct lost_time_meter *m, int64_t began_ns, int64_t planned_ns)
 {
     const int64_t slept_ns = vs_now_ns(&vs_clock_system) - began_ns;
@@ -51,7 +42,7 @@ void lost_time_update(struct lost_time_meter *m)
 
     if (now_ns - m->updated_ns < LOST_TIME_SLEEP_NS) /* The CPU time costs a system call. */
         return;
-    cpu_ns = thread_cpu_ns();
+    cpu_ns = vs_thread_cpu_ns();
     delay_ns = now_ns - m->updated_ns - m->slept_ns - (cpu_ns - m->cpu_ns);
     if (m->updated_ns != 0 && delay_ns > DELAY_NS_MIN)
         add_delay(delay_ns, now_ns);

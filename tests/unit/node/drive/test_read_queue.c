@@ -1,5 +1,5 @@
 /* The order in which a hard disk serves queued reads. A record has 350 blocks here. */
-#include "node/disk/read_queue.h"
+#include "node/drive/read_queue.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
