@@ -127,6 +127,9 @@ class Library:
 
         wait_for("an idle mount", is_idle, 0)
 
+    def names(self) -> set[str]:
+        return {f"{folder}/{name}" for folder, _, names in os.walk(self.mount) for name in names}
+
     def payload_bytes(self) -> int:
         nodes = json.loads((self.mount / ".vstack/status").read_text())["nodes"]
         return sum(int(node["fragment_bytes"]) for node in nodes)
@@ -270,17 +273,17 @@ def measure_small_files(lib: Library, files: int, _wait_s: float) -> Figures:
         (folder / f"{number}.jpg").write_bytes(os.urandom(INLINE_BYTES))
     lib.settle()
     figures = {"snapshot and log on the nodes, MiB": (lib.payload_bytes() - built_bytes) / MIB}
+    names = lib.names()
     lib.stop()
     figures["metadata, MiB"] = disk_bytes(lib.data / "meta") / MIB
     shutil.rmtree(lib.data / "meta")
     lib.evict()
     began = time.monotonic()
-    run(PROGRAM, "recover", "--yes", "--data", lib.data)
+    run(PROGRAM, "recover", "--yes", "--data", lib.data, *(word for disk in lib.disks for word in ("--disk", disk)))
     figures["`recover`, s"] = time.monotonic() - began
     lib.start()
-    found = sum(len(names) for _, _, names in os.walk(lib.mount))
-    if found != files:
-        sys.exit(f"scale: recover has brought back {found} of {files} files")
+    if changed := names ^ lib.names():
+        sys.exit(f"scale: recover has changed {len(changed)} names, such as {changed.pop()}")
     lib.kill()
     return figures
 

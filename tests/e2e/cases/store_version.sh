@@ -11,7 +11,7 @@ versions_are() {
     done
 }
 
-make_bytes "$WORK/video" $MIB
+make_bytes "$WORK/video" "$MIB"
 
 echo "== a cluster keeps the way back until its format is raised"
 VSTACK_MAX_FORMAT=9 cl_up

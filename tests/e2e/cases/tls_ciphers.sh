@@ -23,7 +23,7 @@ client_offers() {
         env "$@" "$VSTACKFS" nodes --cluster "$DATA/listener.json"
 }
 
-make_bytes "$WORK/video" $MIB
+make_bytes "$WORK/video" "$MIB"
 cl_up --tls --metas 1
 cp "$WORK/video" "$MNT/video"
 equal "both have AES" "$(server_chooses "$AES:$CHACHA")" $AES

@@ -20,6 +20,10 @@ for first in range(0, int(sys.argv[3]), 500):
 PY
 }
 
+need_root "it mounts a tmpfs, on which commits are fast"
+mkdir -p "$DATA"
+mount -t tmpfs -o mode=700 data "$DATA"
+at_exit() { umount -l "$DATA"; }
 vs_mount
 sizes=()
 for round in $(seq "$ROUNDS"); do

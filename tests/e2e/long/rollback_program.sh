@@ -9,7 +9,7 @@
 RELEASES=${RELEASES:-d29d0aa7 a7aa1efd}
 node_files() { find "$WORK/$release" "$CASE_DIR/s3" -type f -exec cksum {} + | sort; }
 
-make_bytes "$WORK/video" $MIB
+make_bytes "$WORK/video" "$MIB"
 s3_start
 for release in $RELEASES; do
     echo "== $release"
