@@ -5,8 +5,8 @@
                    [--small-files 1e5 1e6] [--wait 70] [--json]
 
 Each library is built below DIR by scale_library, measured through a real mount, and removed. DIR needs about 1 KB for
-each of --chunks and --salvages, and 45 KB for each of --records and --small-files. VSTACKFS names the program to measure, and
-SCALE_LIBRARY the builder.
+each of --chunks and --salvages, and 45 KB for each of --records and --small-files. VSTACKFS names the program to
+measure, and SCALE_LIBRARY the builder.
 """
 
 import argparse

@@ -3,6 +3,7 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "node/disk/format.h"
+#include "node/disk/ident_version.h"
 #include "node/disk/index.h"
 #include "tests/support/rand_bytes.h"
 
@@ -264,6 +265,7 @@ static void sign(uint8_t block[SB_BLOCK_BYTES], bool salted)
 
 static void a_newer_format_is_refused_as_newer(void **state)
 {
+    static const unsigned newest_versions[] = { 2, 1, SB_IDENT_NEWEST, 1 };
     struct kind *kinds = calloc(4, sizeof(*kinds));
 
     (void)state;
@@ -271,7 +273,7 @@ static void a_newer_format_is_refused_as_newer(void **state)
     for (unsigned k = 0; k < 4; k++) {
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), 0); /* the document says the truth */
-        kinds[k].block[4] = k % 2 == 0 ? 3 : 2; /* Records and identities have a version 2. */
+        kinds[k].block[4] = (uint8_t)(newest_versions[k] + 1);
         sign(kinds[k].block, kinds[k].salted);
         assert_int_equal(kinds[k].decode(kinds[k].block), -VS_ENEWER);
         kinds[k].block[4] = 0;

@@ -3,6 +3,7 @@
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "node/disk/format.h"
+#include "node/disk/ident_version.h"
 #include "tests/support/await.h"
 #include "tests/support/sb_rig.h"
 
@@ -289,7 +290,7 @@ static void a_newer_format_refuses_to_open_and_a_flipped_bit_is_none(void **stat
         assert_int_equal(vs_io_list(io, newest_ckpt, &number), 0);
         sb_ckpt_name(number, ckpt);
         vs_io_free(io);
-        rewrite_version(rig, name, 0, i == 1 ? 3 : 2); /* store.id has a version 2. */
+        rewrite_version(rig, name, 0, i == 1 ? SB_IDENT_NEWEST + 1 : 2);
         assert_int_equal(sb_rig_open(rig), -VS_ENEWER);
         rewrite_version(rig, name, 0, SB_FORMAT_VERSION);
         sb_rig_flip(rig, name, 4, 1);

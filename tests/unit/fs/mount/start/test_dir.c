@@ -5,6 +5,7 @@
 #include "fs/mount/start/dir.h"
 #include "meta/acceptor/codec.h"
 #include "meta/kv/kv.h"
+#include "node/disk/ident_version.h"
 #include "tests/support/data_rig.h"
 #include <pthread.h>
 #include <setjmp.h>
@@ -218,7 +219,7 @@ static void a_store_of_a_newer_version_is_down_and_says_so(void **state)
     for (unsigned i = 0; i < 2; i++) { /* docs/FORMAT.md: version at 4, checksum at 8 */
         uint32_t crc;
 
-        blocks[i][4] = 3;
+        blocks[i][4] = SB_IDENT_NEWEST + 1;
         memset(blocks[i] + 8, 0, 4);
         crc = vs_crc32c(0, blocks[i], sizeof(blocks[i]));
         memcpy(blocks[i] + 8, &crc, 4);
