@@ -32,6 +32,8 @@
 #define SETTLE_NS     (3 * VS_NS_PER_S)
 #define COLLECT_NS    (60 * VS_NS_PER_S)
 
+#define RESERVES_PERCENT 10 /* the defaults of a node and of ext4 */
+
 struct trash_keeper {
     struct vsfs *fs;
     struct vs_worker worker;
@@ -196,7 +198,9 @@ static struct yield_reading device_read(struct store_set *set, uint64_t device,
         free_bytes = h.free_bytes > free_bytes ? h.free_bytes : free_bytes;
         payload_bytes += h.payload_bytes;
     }
-    return (struct yield_reading){ free_bytes + payload_bytes, free_bytes, vs_uptime_s() };
+    return (struct yield_reading){ .capacity_bytes = free_bytes + payload_bytes,
+                                   .free_bytes = free_bytes,
+                                   .time_s = vs_uptime_s() };
 }
 
 /* A debt matters only while space is low, and while its disk is up. */
@@ -333,6 +337,8 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
     if (space.free_bytes >= space.wanted_bytes)
         return true;
     before = device_read(&k->fs->stores, space.device, &node);
+    if (space.free_bytes < space.wanted_bytes / 4) /* So little may be merely preallocated. */
+        before.hidden_bytes = space.total_bytes / 100 * RESERVES_PERCENT;
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
     freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */

@@ -40,7 +40,8 @@ enum yield_debt_state yield_debt_update(struct yield_debt *d, const struct yield
     d->free_bytes = now->free_bytes;
     if (is_settled(d, now))
         *d = (struct yield_debt){ .owed_bytes = 0 };
-    is_missing = unseen_bytes(d) >= YIELD_DEBT_BYTES_MIN && has_capacity_fallen(d, now);
+    is_missing =
+        unseen_bytes(d) >= YIELD_DEBT_BYTES_MIN + d->hidden_bytes && has_capacity_fallen(d, now);
     if (is_missing && is_due(d, now))
         d->is_overdue = true;
     if (d->is_overdue)
@@ -53,7 +54,9 @@ void yield_debt_add(struct yield_debt *d, uint64_t device, const struct yield_re
 {
     /* Small yields add up until they can be judged. */
     if (d->device != device || d->owed_bytes == 0)
-        *d = (struct yield_debt){ .device = device, .capacity_bytes = before->capacity_bytes };
+        *d = (struct yield_debt){ .device = device,
+                                  .capacity_bytes = before->capacity_bytes,
+                                  .hidden_bytes = before->hidden_bytes };
     d->free_bytes = before->free_bytes;
     d->owed_bytes += bytes;
     d->yielded_s = before->time_s;

@@ -21,6 +21,9 @@
 
 struct yield_reading {
     uint64_t capacity_bytes, free_bytes;
+    /* A disk that is filled beyond its reserves shows no free space until they are refilled. This
+     * is the most that they can take, or 0 if they are whole. */
+    uint64_t hidden_bytes;
     int64_t time_s; /* by a monotonic clock */
 };
 
@@ -28,6 +31,7 @@ struct yield_reading {
 struct yield_debt {
     uint64_t device;         /* the file system that was low on space */
     uint64_t capacity_bytes; /* before the first yield */
+    uint64_t hidden_bytes;   /* at that time */
     uint64_t owed_bytes;     /* what the yields should free there */
     uint64_t gained_bytes;   /* sum of the increases of the free space that were seen */
     uint64_t free_bytes;     /* of the last reading */

@@ -13,8 +13,9 @@
 /* Both sizes are in MiB, and relative to the time before the first yield. */
 static struct yield_reading reading(int capacity_change, int free_change, int64_t time_s)
 {
-    return (struct yield_reading){ (uint64_t)(10000 + capacity_change) * MIB,
-                                   (uint64_t)(1000 + free_change) * MIB, time_s };
+    return (struct yield_reading){ .capacity_bytes = (uint64_t)(10000 + capacity_change) * MIB,
+                                   .free_bytes = (uint64_t)(1000 + free_change) * MIB,
+                                   .time_s = time_s };
 }
 
 static enum yield_debt_state update(struct yield_debt *d, int capacity_change, int free_change,
@@ -90,6 +91,20 @@ static void uploads_in_progress_cannot_hide_small_yields_for_long(void **state)
     }
 }
 
+static void space_that_refills_the_reserves_is_not_missing(void **state)
+{
+    struct yield_reading before = reading(0, 0, 0);
+    struct yield_debt debt = { 0 };
+
+    (void)state;
+    before.hidden_bytes = 100 * MIB;
+    yield_debt_add(&debt, DEVICE, &before, 80 * MIB);
+    assert_int_equal(update(&debt, -80, 0, DUE_S), YIELD_DEBT_PAID);
+    before = reading(-80, 0, DUE_S);
+    yield_debt_add(&debt, DEVICE, &before, 80 * MIB);
+    assert_int_equal(update(&debt, -160, 0, DUE_S), YIELD_DEBT_PENDING);
+}
+
 static void another_file_system_has_its_own_debt(void **state)
 {
     const struct yield_reading before = reading(-5000, 0, 1);
@@ -108,6 +123,7 @@ int main(void)
         cmocka_unit_test(missing_space_is_overdue_until_a_gain_is_seen),
         cmocka_unit_test(the_rest_of_a_partial_gain_is_awaited_but_never_overdue),
         cmocka_unit_test(uploads_in_progress_cannot_hide_small_yields_for_long),
+        cmocka_unit_test(space_that_refills_the_reserves_is_not_missing),
         cmocka_unit_test(another_file_system_has_its_own_debt),
     };
 
