@@ -28,6 +28,7 @@ equal "nodes in format 6" "$(store_versions)" 1
 sha=$(head -c 100000 "$WORK/video" | sha256sum | cut -c 1-64)
 equal "SHA-256 in format 6" "$(first_fragment old.ts .sha256)" "$sha"
 
+export VSTACK_MAX_FORMAT=9 # Format 10 raises the version of every node.
 for id in 1 2 3; do restart_meta $id; done
 await "$PATIENCE_S" copy_gets_crc64
 equal "nodes in format 7" "$(store_versions)" 2
