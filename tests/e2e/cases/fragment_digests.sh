@@ -7,6 +7,10 @@ store_versions() {
     local file
     for file in "$DATA"/nodes/*/store.id; do od -An -tu1 -j4 -N1 "$file"; done | sort -u | xargs
 }
+# A record header of version 2 has a CRC-64.
+nodes_have_crc64() {
+    LC_ALL=C grep -qaF $'VSRC\x02' "$DATA"/nodes/*/sb-*.dat
+}
 api() {
     curl -sf --noproxy '*' --max-time "$PATIENCE_S" "$(jq -er '.metas[0].url' "$DATA/cluster.json")$1" | jq -er "$2"
 }
@@ -44,10 +48,10 @@ cl_down
 DATA=$CASE_DIR/embedded
 vs_mount
 cp "$WORK/video" "$MNT/video"
-equal "embedded nodes" "$(store_versions)" 2
+nodes_have_crc64
 vs_umount
 
 DATA=$CASE_DIR/encrypted
 vs_mount --encrypt --key-file <(echo "a passphrase for this test")
 cp "$WORK/video" "$MNT/video"
-equal "nodes of an encrypted library" "$(store_versions)" 1
+refute nodes_have_crc64
