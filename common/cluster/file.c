@@ -104,10 +104,14 @@ struct vs_json *cluster_file_machines(const char *path)
     const size_t bytes_max = 1u << 20;
     VS_AUTO_FREE char *text = NULL;
     struct vs_json *list;
+    char list_path[PATH_MAX];
+    const char *slash = path != NULL ? strrchr(path, '/') : NULL;
     size_t len;
 
-    if (!cluster_file_is_of_units(path) ||
-        text_file_load("/etc/vstack/machines.json", bytes_max, &text, &len) < 0)
+    if (slash == NULL)
+        return NULL;
+    snprintf(list_path, sizeof(list_path), "%.*s/machines.json", (int)(slash - path), path);
+    if (text_file_load(list_path, bytes_max, &text, &len) < 0)
         return NULL;
     return vs_json_parse(text, len, &list) == 0 ? list : NULL;
 }
