@@ -279,7 +279,8 @@ def measure_small_files(lib: Library, files: int, _wait_s: float) -> Figures:
     shutil.rmtree(lib.data / "meta")
     lib.evict()
     began = time.monotonic()
-    run(PROGRAM, "recover", "--yes", "--data", lib.data, *(word for disk in lib.disks for word in ("--disk", disk)))
+    disk_options = [word for disk in lib.disks for word in ("--disk", str(disk))]
+    run(PROGRAM, "recover", "--yes", "--data", lib.data, *disk_options)
     figures["`recover`, s"] = time.monotonic() - began
     lib.start()
     if changed := names ^ lib.names():
