@@ -108,6 +108,8 @@ static void gc_print(const struct cli_args *a, const struct vs_json *j, bool yes
     }
     if (cli_number(j, "unknown_count") > 0)
         unknown_files_print(j);
+    if (!yes && cli_number(j, "unknown_count") > 0 && has_unreachable)
+        puts("the unreachable nodes may have further files; bring them back first");
     if (!yes && cli_number(j, "unknown_count") > 0)
         unknown_files_advise();
     else if (!yes)

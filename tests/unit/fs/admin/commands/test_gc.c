@@ -39,6 +39,19 @@ static void yes_is_never_named_without_the_warning(void **state)
     assert_null(strstr(r->out, "nothing else to delete"));
 }
 
+static void a_list_of_files_says_when_it_may_be_incomplete(void **state)
+{
+    struct cli_rig *r = *state;
+
+    cli_rig_answer(r, "{\"command\":\"gc\"}",
+                   "{\"ok\":true,\"brake\":\"restored\",\"waiting\":0,\"unknown_count\":1,"
+                   "\"unknown_files\":[{\"name\":\"wedding.mkv\",\"size\":70000}],\"nodes\":["
+                   "{\"id\":\"n1\",\"fragments\":0,\"would_go\":0,\"why\":\"Host is down\"}]}");
+    assert_int_equal(RUN(r, "gc", r->mount), 0);
+    assert_non_null(strstr(r->out, "wedding.mkv"));
+    assert_non_null(strstr(r->out, "may have further files"));
+}
+
 static void nothing_to_remove_is_said(void **state)
 {
     struct cli_rig *r = *state;
@@ -56,6 +69,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLI_TEST(a_store_that_does_not_answer_is_told),
         CLI_TEST(yes_is_never_named_without_the_warning),
+        CLI_TEST(a_list_of_files_says_when_it_may_be_incomplete),
         CLI_TEST(nothing_to_remove_is_said),
     };
 
