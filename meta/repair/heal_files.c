@@ -1,8 +1,11 @@
 /* heal_files: decides which file is checked next, and counts the work that has to wait. */
 #include "meta/repair/heal_files.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "meta/client/sums_read.h"
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define STEP_CHUNKS  1024
 #define FILE_CHUNKS  4           /* A file costs about as much as this many chunks. */
@@ -144,6 +147,20 @@ int heal_files_add(struct heal_files *f, const struct heal_due *due)
 
 /* ---- the pass ---- */
 
+/* Return the bytes of a node that count for its share. Fragments that no register names do not: a
+ * move that was interrupted leaves them on its target, which would look full until the garbage
+ * collector has removed them. `sums` may be NULL. */
+static uint64_t referenced_bytes(const struct chunk_sums *sums, uint32_t node,
+                                 const struct store_health *health)
+{
+    const bool are_sums_exact =
+        sums != NULL && sums->is_complete && !chunk_sums_has_remainder(sums);
+
+    if (!are_sums_exact)
+        return health->payload_bytes;
+    return MIN(health->payload_bytes, chunk_sums_node_bytes(sums, node));
+}
+
 /* Compare how full the disks are. Returns whether fragments should move to emptier ones. Nothing
  * moves while a store is down for a moment, because what it holds is not known then. Buckets take
  * no part: they have no end, and each move costs money. */
@@ -151,10 +168,12 @@ static bool balance_look(struct heal_files *f)
 {
     const struct heal_env *env = f->ctx->env;
     const struct vs_redundancy usual = redundancy_usual(&f->ctx->domains);
+    VS_AUTO_FREE struct chunk_sums *sums = NULL;
 
     if (env->now->has_away)
         return false;
     store_set_refresh(env->stores, FRESH_NS);
+    (void)meta_sums_read(env->meta, SUMS_WITH_SETS, &sums); /* An error leaves NULL. */
     balance_clear(&f->balance);
     f->balance.machines = &env->now->map;
     for (unsigned i = 0; i < env->now->count; i++) {
@@ -162,8 +181,8 @@ static bool balance_look(struct heal_files *f)
         struct store_health health;
 
         store_set_health(env->stores, i, &health);
-        balance_add(&f->balance, n->node, n->domain, health.payload_bytes, health.free_bytes,
-                    n->takes_data && health.place != VS_PLACE_BUCKET);
+        balance_add(&f->balance, n->node, n->domain, referenced_bytes(sums, n->node, &health),
+                    health.free_bytes, n->takes_data && health.place != VS_PLACE_BUCKET);
     }
     return balance_begin(&f->balance, (unsigned)usual.k + usual.m, f->balance_bytes);
 }

@@ -204,6 +204,27 @@ static void rebalancing_continues_after_a_restart(void **state)
     assert_even(r, 0, 6);
 }
 
+/* A crash during a move leaves such fragments, until the garbage collector finds them. */
+static void unreferenced_fragments_do_not_fill_a_new_store(void **state)
+{
+    const unsigned orphans = 4, share = FILES * CHUNKS * 5 / 6;
+    struct heal_rig *r = *state;
+    struct store_health h;
+
+    crig_add_node(r->f);
+    crig_open_session(r->f, orphans);
+    for (unsigned i = 0; i < orphans; i++) {
+        const struct vs_id id = crig_fresh(r->f, VS_ID_CHUNK);
+
+        crig_put_frag(r->f, 5, &id, 0, 1); /* as large as 30 fragments of the files */
+    }
+    r->config.balance_bytes = 1;
+    hrig_start(r);
+    HRIG_AWAIT(r, r->report.moved > 0 && hrig_is_idle(r));
+    store_set_health(&r->f->set, 5, &h);
+    assert_in_range(h.fragments - orphans, share - 2 * CHUNKS, share + 2 * CHUNKS);
+}
+
 static _Atomic int64_t days;
 
 static int64_t later_ns(const struct vs_clock *c)
@@ -248,6 +269,7 @@ int main(void)
         FILES_TEST(a_new_store_fills_up_after_the_repairs),
         FILES_TEST(a_new_store_fills_up_although_no_repair_writes_anything),
         FILES_TEST(rebalancing_continues_after_a_restart),
+        FILES_TEST(unreferenced_fragments_do_not_fill_a_new_store),
         FILES_TEST(a_scattered_file_is_gathered_within_the_daily_budget),
     };
 
