@@ -9,7 +9,8 @@
 #include <errno.h>
 #include <string.h>
 
-#define MARK_NAME "user.vstack.history"
+#define MARK_NAME    "user.vstack.history"
+#define LINEAGE_NAME "user.vstack.lineage"
 
 static struct ns_key mark_key(void)
 {
@@ -122,4 +123,33 @@ int history_mark_salvaged(struct kv *ns)
         return r;
     VS_ASSERT(fence_is_deferred(&fence));
     return fence_write(ns, &fence, FENCE_SALVAGED, fence.known_seq);
+}
+
+static struct ns_key lineage_key(void)
+{
+    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, LINEAGE_NAME, strlen(LINEAGE_NAME));
+}
+
+int history_lineage_read(struct kv *ns, struct lineage *ret)
+{
+    const struct ns_key key = lineage_key();
+    struct vs_buf value = { 0 };
+    const int r = kv_get(ns, key.b, key.len, &value);
+
+    if (r < 0 || lineage_decode(value.data, value.len, ret) < 0)
+        ret->count = 0;
+    vs_buf_close(&value);
+    return r == -ENOENT ? 0 : r;
+}
+
+int history_lineage_write(struct kv *ns, const struct lineage *lineage)
+{
+    const struct ns_key key = lineage_key();
+    struct vs_buf record = { 0 };
+    int r = lineage_encode(lineage, &record);
+
+    if (r == 0)
+        r = value_write(ns, &key, record.data, record.len);
+    vs_buf_close(&record);
+    return r;
 }

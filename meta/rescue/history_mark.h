@@ -9,6 +9,7 @@
 #define VS_META_RESCUE_HISTORY_MARK_H
 
 #include "meta/kv/kv.h"
+#include "meta/rescue/lineage.h"
 
 /* Each history takes its session numbers from a higher block of this size. */
 #define HISTORY_SESSIONS (UINT64_C(1) << 32)
@@ -28,5 +29,10 @@ int history_mark_write(struct kv *ns, const struct history_mark *mark);
 /* Let the fence treat restored metadata as salvaged, because its backup was made of a salvage a
  * moment ago. Its sessions return to the block of that salvage. */
 int history_mark_salvaged(struct kv *ns);
+
+/* Unlike the mark, the lineage outlasts the deletion hold. Metadata that has none, or one that this
+ * version cannot decode, gets an empty one. */
+int history_lineage_read(struct kv *ns, struct lineage *ret);
+int history_lineage_write(struct kv *ns, const struct lineage *lineage);
 
 #endif

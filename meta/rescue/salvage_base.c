@@ -85,15 +85,16 @@ static int base_read(struct salvage *s, const struct file_about *about, struct k
 }
 
 /* Return the newest copy whose session is below that number, or NULL. */
-static const struct file_about *base_next(const struct salvage *s, uint64_t below)
+static const struct salvage_note *base_next(const struct salvage *s, uint64_t below)
 {
-    const struct file_about *best = NULL;
+    const struct salvage_note *best = NULL;
 
     for (size_t i = 0; s->history != NULL && i < s->history->snapshot_count; i++) {
-        const struct file_about *about = &s->history->snapshots[i]->note.about;
+        const struct salvage_note *snapshot = s->history->snapshots[i];
+        const uint64_t session = snapshot->note.about.session;
 
-        if (about->session < below && (best == NULL || about->session > best->session))
-            best = about;
+        if (session < below && (best == NULL || session > best->note.about.session))
+            best = snapshot;
     }
     return best;
 }
@@ -116,11 +117,12 @@ static int base_empty(struct salvage *s)
 }
 
 /* Find the newest complete copy, or NULL. *ret_has_incomplete: there is a newer one. */
-static int base_find(struct salvage *s, const struct file_about **ret, bool *ret_has_incomplete)
+static int base_find(struct salvage *s, const struct salvage_note **ret, bool *ret_has_incomplete)
 {
     *ret_has_incomplete = false;
-    for (*ret = base_next(s, UINT64_MAX); *ret != NULL; *ret = base_next(s, (*ret)->session)) {
-        const int r = base_read(s, *ret, NULL);
+    for (*ret = base_next(s, UINT64_MAX); *ret != NULL;
+         *ret = base_next(s, (*ret)->note.about.session)) {
+        const int r = base_read(s, &(*ret)->note.about, NULL);
 
         if (r == 0 || r == -ENOMEM)
             return r;
@@ -131,11 +133,11 @@ static int base_find(struct salvage *s, const struct file_about **ret, bool *ret
 
 int salvage_base_load(struct salvage *s)
 {
-    const struct file_about *about;
+    const struct salvage_note *snapshot;
     bool has_incomplete;
-    int r = base_find(s, &about, &has_incomplete);
+    int r = base_find(s, &snapshot, &has_incomplete);
 
-    if (r == 0 && about == NULL && !s->is_temporary)
+    if (r == 0 && snapshot == NULL && !s->is_temporary)
         r = salvage_fallback_load(s);
     if (r != 0)
         return r < 0 ? r : 0;
@@ -144,16 +146,16 @@ int salvage_base_load(struct salvage *s)
                     "a metadata snapshot is incomplete on these nodes: small files, folders, "
                     "renames and removals since any earlier one may be missing; give all available "
                     "nodes");
-    if (about != NULL) {
+    if (snapshot != NULL) {
+        s->history->extent.snapshot = snapshot->id;
         s->result->has_copy = true;
         s->result->base = SALVAGE_BASE_SNAPSHOT;
-        return base_read(s, about, s->rebuild.ns);
+        return base_read(s, &snapshot->note.about, s->rebuild.ns);
     }
     if (!s->is_temporary)
         salvage_say(s, SALVAGE_LOST,
                     "no metadata snapshot is on these nodes: folders, small files, renames, "
-                    "attributes and settings are unknown, and the trash is off; give all available "
-                    "nodes");
+                    "attributes and settings are unknown; give all available nodes");
     return base_empty(s);
 }
 

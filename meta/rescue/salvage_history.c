@@ -4,8 +4,9 @@
  * keeps those of the earlier histories, which may have changes that the newest one lacks.
  *
  * Happy path: there is one history, which is loaded. Of several, each is first loaded into a
- * temporary directory. The one with the latest change of a file becomes the result, and the changes
- * of the others are merged into it (salvage_merge.c). Failure: what is missing of any history is
+ * temporary directory. Of those that are no ancestor of another (meta/rescue/lineage.h), the one
+ * with the latest change of a file becomes the result, and the changes of the others are merged
+ * into it (salvage_merge.c). Failure: what is missing of any history is
  * reported, and the mark of the result (meta/rescue/history_mark.h) lets a later salvage add it. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -17,7 +18,9 @@
 #include <string.h>
 
 /* A replica counts its starts in its incarnation, and a rebuild chooses a random one. */
-#define STARTS_MAX 4096
+#define STARTS_MAX        4096
+/* `complete_ns` of metadata that was salvaged without a snapshot */
+#define COMPLETE_NEVER_NS 1
 
 static int64_t max_ns(int64_t a, int64_t b)
 {
@@ -158,7 +161,13 @@ static int history_load(struct salvage *s)
         r = salvage_tail_apply(s);
     if (r == 0)
         r = salvage_base_ready(s);
-    return r < 0 ? r : salvage_files_merge(s, false);
+    if (r == 0)
+        r = salvage_files_merge(s, false);
+    if (r < 0 || s->history == NULL)
+        return r;
+    s->history->extent.slot = s->result->tail_slot;
+    s->history->extent.commits = s->result->newer;
+    return history_lineage_read(s->rebuild.ns, &s->history->lineage);
 }
 
 static int latest_change_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
@@ -262,22 +271,31 @@ static int histories_examine(struct salvage *s)
     return r;
 }
 
+/* Return whether another history has all changes of this one. */
+static bool is_ancestor(const struct salvage *s, const struct salvage_history *h)
+{
+    for (size_t i = 0; i < s->history_count; i++)
+        if (&s->histories[i] != h && lineage_covers(&s->histories[i].lineage, &h->extent))
+            return true;
+    return false;
+}
+
 /* Choose the history with the latest change of a file, unless a newer one includes it. */
 static struct salvage_history *history_choose(struct salvage *s)
 {
-    struct salvage_history *best = &s->histories[0];
+    struct salvage_history *best = NULL;
     int64_t complete_ns = 0;
 
     for (size_t i = 0; i < s->history_count; i++) {
         struct salvage_history *h = &s->histories[i];
 
-        if (!h->has_snapshot)
+        if (!h->has_snapshot || is_ancestor(s, h))
             continue;
-        if (!best->has_snapshot || (h->as_of_ns > complete_ns && h->changed_ns >= best->changed_ns))
+        if (best == NULL || (h->as_of_ns > complete_ns && h->changed_ns >= best->changed_ns))
             best = h;
         complete_ns = max_ns(complete_ns, h->mark.complete_ns);
     }
-    return best;
+    return best != NULL ? best : &s->histories[0];
 }
 
 static int64_t first_snapshot_ns(const struct salvage_history *h)
@@ -324,23 +342,34 @@ static int trash_state_load(struct kv *ns, struct trash_state *ret)
     return ns_read_record(ns, &key, NULL, ret);
 }
 
-/* A history that began without a snapshot has no trash, so every later deletion would be final.
- * It is turned on after the merges, which have therefore given their trash items names. */
-static int trash_retention_inherit(struct salvage *s, uint32_t days)
+static int trash_retention_set(struct salvage *s, uint32_t days)
 {
     struct ns_entry e = trash_op_config(days);
-    struct trash_state ours;
-    int r;
+    const int r = salvage_apply(s, &e, NULL);
 
-    if (days == 0 || trash_state_load(s->rebuild.ns, &ours) != -ENOENT)
-        return 0;
-    r = salvage_apply(s, &e, NULL);
     if (salvage_is_fatal(r))
         return r;
     if (r == 0)
-        salvage_say(s, SALVAGE_INFO, "the trash is on again: days=%u", days);
+        salvage_say(s, SALVAGE_INFO, "the trash is on: days=%u", days);
     else
         salvage_say(s, SALVAGE_INFO, "the trash is off; run vstackfs trash config days=%u", days);
+    return 0;
+}
+
+/* A history that began without a snapshot has the default retention, or no trash if an earlier
+ * version has made it. The merged histories know the owner's choice. This follows the merges, which
+ * have therefore given the trash items names if there was no trash. */
+static int trash_retention_inherit(struct salvage *s, uint32_t days)
+{
+    struct trash_state ours;
+    const int r = trash_state_load(s->rebuild.ns, &ours);
+    const bool has_lost_settings = s->history->mark.complete_ns == COMPLETE_NEVER_NS;
+    const bool has_default = r == 0 && has_lost_settings && ours.days == TRASH_DAYS_DEFAULT;
+
+    if (r == -ENOENT && days > 0)
+        return trash_retention_set(s, days);
+    if (has_default && days > TRASH_DAYS_DEFAULT)
+        return trash_retention_set(s, days);
     return 0;
 }
 
@@ -360,6 +389,10 @@ static int history_merge(struct salvage *s, struct salvage_history *h, struct co
     /* A commit that is newer than the log has the time at which the log ends. */
     if (h->has_commits && h->as_of_ns > c->reported_ns)
         since.theirs_ns = min_ns(since.theirs_ns, h->as_of_ns - 1);
+    /* Its descendant has its changes, whatever their times. Only content that was on absent nodes
+     * may be new. */
+    if (is_ancestor(s, h))
+        since = (struct salvage_since){ .theirs_ns = INT64_MAX, .ours_ns = INT64_MIN };
     r = temporary_load(s, h, is_reported || !h->has_losses, &t);
     if (r == 0 && !is_reported)
         s->result->lost += t->result.lost;
@@ -403,26 +436,34 @@ int salvage_histories_load(struct salvage *s)
     /* These come last, because another history may have their current names. */
     if (r == 0)
         r = salvage_files_merge(s, true);
+    if (r == 0 && !s->result->has_copy) /* Otherwise every later deletion would be final. */
+        r = trash_retention_set(s, TRASH_DAYS_DEFAULT);
     return r == 0 && s->history_count == 1 ? history_describe(s, s->history) : r;
 }
 
 int salvage_histories_mark(struct salvage *s)
 {
     const bool may_lack_any = salvage_may_be_elsewhere(s);
-    struct history_mark mark = { .complete_ns = s->result->has_copy ? INT64_MAX : 1 };
+    struct history_mark mark = { .complete_ns =
+                                     s->result->has_copy ? INT64_MAX : COMPLETE_NEVER_NS };
+    struct lineage lineage = { .count = 0 };
+    int r;
 
     for (size_t i = 0; i < s->history_count; i++) {
         const struct salvage_history *h = &s->histories[i];
 
         if (h->is_given_up)
             continue;
+        lineage_add(&lineage, &h->extent);
         mark.reported_ns = max_ns(mark.reported_ns, max_ns(h->as_of_ns, h->mark.reported_ns));
         if (may_lack_any && h->mark.complete_ns != 0)
             mark.complete_ns = min_ns(mark.complete_ns, h->mark.complete_ns);
         /* The nodes that were not given may have more of this history. */
         if (may_lack_any || (h->has_losses && s->absent_count > 0))
-            mark.complete_ns = min_ns(mark.complete_ns, h->has_snapshot ? h->as_of_ns - 1 : 1);
+            mark.complete_ns =
+                min_ns(mark.complete_ns, h->has_snapshot ? h->as_of_ns - 1 : COMPLETE_NEVER_NS);
     }
-    mark.complete_ns = max_ns(1, min_ns(mark.complete_ns, mark.reported_ns));
-    return history_mark_write(s->rebuild.ns, &mark);
+    mark.complete_ns = max_ns(COMPLETE_NEVER_NS, min_ns(mark.complete_ns, mark.reported_ns));
+    r = history_lineage_write(s->rebuild.ns, &lineage);
+    return r < 0 ? r : history_mark_write(s->rebuild.ns, &mark);
 }

@@ -61,6 +61,8 @@ struct salvage_history {
     int64_t as_of_ns;   /* end of its log */
     int64_t changed_ns; /* latest change of a file or directory */
     struct history_mark mark;
+    struct history_extent extent;
+    struct lineage lineage;
     struct ns_state state;
 };
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -21,6 +21,7 @@
 # effects.tar.xz is a data directory whose log has effects, and whose registers were salvaged from the indexes.
 # alarms.tar.xz is a data directory with a silent hold, an alarm and running time; beside it is a mirror with checksums and settings.
 # raised.tar.xz is a data directory whose nodes have version 3 of store.id.
+# lineage.tar.xz has only nodes, with two histories; the later one was salvaged from the other, and its clock was behind.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -222,6 +223,21 @@ make_raised() {
     pack raised
 }
 
+make_lineage() {
+    vs_mount
+    lines 1 2000 >"$MNT/first.ts"
+    vs_umount
+    vs salvage --from "$DATA" --into "$DATA/meta" --set-aside
+    set_clock -168
+    mount_with_clock
+    mv "$MNT/first.ts" "$MNT/renamed.ts"
+    echo "a sentence" >"$MNT/tvshow.nfo"
+    describe lineage
+    vs_umount
+    rm -r "$DATA"/meta*
+    pack lineage
+}
+
 make_fence() {
     vs_mount
     mkdir "$DATA/nodes/n6"
@@ -339,7 +355,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

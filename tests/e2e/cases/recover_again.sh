@@ -18,11 +18,13 @@ vs recover | finds 'nothing to recover'
 rm -r "$DATA"
 mv "/srv/disk "{1..3} away/
 refute vs recover --yes --force >screen
-finds 'the trash is off' <screen
+finds 'the trash is on' <screen
 vs_mount
 absent "$MNT/holiday.mkv"
-retention_is 0
+retention_is 7
 echo text >"$MNT/newer"
+rm "$MNT/newer"
+vs trash restore "$MNT/newer"
 settle_and_unmount
 mv away/* /srv/
 
