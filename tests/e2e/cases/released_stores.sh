@@ -181,6 +181,18 @@ for released in "$ROOT"/tests/released/*/{crc64,raised}.tar.xz; do
     rm -rf "$DATA"
 done
 
+# The lineage decides which history is the later one, against their times.
+for released in "$ROOT"/tests/released/*/lineage.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/lineage
+    vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out"
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # Raised metadata mounts and takes changes, and the metadata that it has replaced is refused.
 for released in "$ROOT"/tests/released/*/fence.tar.xz; do
     echo "== $released"
