@@ -1,6 +1,6 @@
 #!/bin/sh
 # smart: saves the SMART data of each disk for the nodes, which cannot ask a drive themselves. vstack-smart.timer runs it
-# as root. The files are described in docs/operations/OPERATIONS.md.
+# as root. The files are described in docs/operations/DISK_FAULTS.md.
 #
 # A disk is asked at most hourly. A hard disk is asked only just after it has done I/O: `-n standby` wakes some USB
 # disks, and every request restarts the standby timer.

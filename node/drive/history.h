@@ -1,4 +1,4 @@
-/* history: what a node remembers of its disk, and the warning that follows from it (OPERATIONS.md).
+/* history: what a node remembers of its disk, and the warning that follows (DISK_FAULTS.md).
  *
  * One small incident proves little, since a power cut or a loose cable causes damage too. So a
  * warning needs a repetition, many damaged fragments, or evidence from SMART. Reallocated sectors

@@ -127,7 +127,7 @@ class Search:
                 raise Violation('a documented remedy aborts', failure)
 
     def read_uncovered(self, library, nodes):
-        """See docs/operations/OPERATIONS.md, "A mounted disk hides a node"."""
+        """See docs/operations/DISK_FAULTS.md, "A mounted disk hides a node"."""
         with contextlib.ExitStack() as stack:
             nodes = [stack.enter_context(uncovered(self.scene, node)) for node in nodes]
             setup = self.scene.last_setups.get(library)

@@ -300,7 +300,7 @@ def follow_advice(world):
     for node in (node for node in status['nodes'] if not machine.is_bucket(node)):
         if node['state'] == 'down' and machine.disk_of(node) is None:  # A backup knows disks that are gone.
             try_remove(world, node)
-        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/OPERATIONS.md).
+        elif node['state'] == 'readonly':  # It has failed twice within an hour (docs/operations/DISK_FAULTS.md).
             machine.clear_faults(machine.disk_of(node))
     return False
 

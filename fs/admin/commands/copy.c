@@ -104,9 +104,8 @@ static uint64_t estimate_seconds(const struct copy *c)
 static const char *unprotected_text(const struct copy *c)
 {
     return !c->deletes_source ? "none; the sources are not changed"
-           : c->is_import
-               ? "files that have not moved yet: parity over the source disks becomes invalid"
-               : "files that have moved: the disks have no redundancy of their own";
+           : c->is_import ? "files that have not moved yet, if the source is part of a parity array"
+                          : "files that have moved: the disks have no redundancy of their own";
 }
 
 static struct vs_json *limits_json(const struct copy *c)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A mounted disk hides a node. The advice of `status` and of a daemon brings it back, and so do the steps of
-# docs/operations/OPERATIONS.md. The video needs one of three hidden nodes.
+# docs/operations/DISK_FAULTS.md. The video needs one of three hidden nodes.
 . "$(dirname "$0")/../lib.sh"
 need_root "it mounts directories over others"
 
