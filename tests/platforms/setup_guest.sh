@@ -2,7 +2,9 @@
 # What anna does in each boot of tests/platforms/setup.sh.
 . "$(dirname "$0")/life_lib.sh"
 PASSWORD='correct horse'
-as_anna=(setpriv --reuid anna --regid anna --init-groups sudo)
+# QEMU 7.2 can store the wrong value if a SETcc instruction causes a page fault. `recover` then takes a node for a removed one.
+# With MALLOC_PERTURB_, glibc touches each page when it is allocated.
+as_anna=(setpriv --reuid anna --regid anna --init-groups sudo env MALLOC_PERTURB_=165)
 
 # dialog STEP... -- ARGUMENT...: `sudo vstackfs ARGUMENT...` on a terminal. Its transcript is in /run/dialog.
 dialog() {
@@ -159,8 +161,7 @@ boot_5() {
     umount /mnt/mirror
     systemctl mask --runtime mnt-mirror.mount
     refute systemctl start vstack-mirror@main
-    vstackfs status || :
-    [ "$(vstackfs status --json | jq -r .cause)" = mirror_failed ]
+    prints '"cause":\s*"mirror_failed"' vstackfs status --json
     systemctl unmask --runtime mnt-mirror.mount
     systemctl start vstack-mirror@main
     vstackfs status
