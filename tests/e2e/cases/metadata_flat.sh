@@ -28,6 +28,10 @@ churn() {
     rm "$MNT"/video*.bin
 }
 
+await_flat() { # META_DIR
+    (await "$PATIENCE_S" is_flat "$1") || fail "the keys of $1: $(cat "$WORK/keys")"
+}
+
 make_bytes "$WORK/video" $((INLINE + 1000))
 make_bytes "$WORK/long" $((CHUNK + 1000))
 
@@ -35,11 +39,11 @@ vs_mount
 cp "$WORK/long" "$MNT/kept.bin"
 for ((round = 0; round < ROUNDS; round++)); do
     churn
-    await "$PATIENCE_S" is_flat "$DATA/meta"
+    await_flat "$DATA/meta"
 done
 vs_remount
 churn
-await "$PATIENCE_S" is_flat "$DATA/meta"
+await_flat "$DATA/meta"
 same "$WORK/long" "$MNT/kept.bin"
 vs fsck "$MNT" >"$CASE_DIR/said"
 vs_umount
@@ -53,7 +57,7 @@ for ((round = 0; round < ROUNDS; round++)); do
     churn
     cl_down
     cl_up
-    for id in 1 2 3; do await "$PATIENCE_S" is_flat "$DATA/metas/$id"; done
+    for id in 1 2 3; do await_flat "$DATA/metas/$id"; done
 done
 same "$WORK/long" "$MNT/kept.bin"
 cl_down
