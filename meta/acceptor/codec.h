@@ -38,7 +38,7 @@
 struct acceptor_identity {
     struct vs_id cluster; /* uuid of the cluster */
     uint32_t pid;         /* id of this replica as a proposer */
-    uint32_t inc;         /* incarnation: how often the replica was started */
+    uint32_t inc;         /* incarnation: it grows with each start of the replica */
 };
 
 struct acceptor_journal {

@@ -86,7 +86,7 @@ static void ops_text(struct vs_metrics_text *t, struct meta_server *m)
     vs_metrics_one(t, "vstack_meta_in_flight", "gauge", "Client requests in flight.",
                    atomic_load(&m->in_flight));
     vs_metrics_one(t, "vstack_meta_incarnation", "gauge",
-                   "Number of times this replica was started.", m->meta->inc);
+                   "A number that grows with each start of this replica.", m->meta->inc);
 }
 
 void meta_metrics_run(struct http_req *q)

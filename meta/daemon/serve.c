@@ -141,7 +141,7 @@ static int refuse_change(const struct meta_server *m, const struct meta_req *r)
 {
     if (r->op != META_CHANGE)
         return 0;
-    if (r->entry->kind == NS_E_CLUSTER)
+    if (r->entry->kind == NS_E_CLUSTER || r->entry->kind == NS_E_RUN)
         return -EPERM;
     if (r->entry->kind == NS_E_SESSION_OPEN && r->entry->pid != 0 && !may_own(m, r->entry))
         return -ESTALE;

@@ -10,8 +10,8 @@
 #define REQUESTS_MAX 1000000
 
 /* Incarnations this far below that of the snapshot may belong to another history, because a rebuilt
- * replica begins with a random one. */
-#define INCARNATIONS_SKIPPED_MAX 65536
+ * replica begins with a random one. These are about 2,000 starts. */
+#define INCARNATIONS_SKIPPED_MAX (1u << 24)
 
 struct page {
     struct store_list list;
@@ -52,7 +52,7 @@ static struct frag_key key_before(uint16_t pid, uint32_t inc, uint64_t seq)
                               .generation = UINT32_MAX };
 }
 
-static bool has_ended_before_snapshot(const struct vs_id *id, const struct vs_id *snapshot)
+static bool is_below_snapshot(const struct vs_id *id, const struct vs_id *snapshot)
 {
     if (vs_id_is_zero(snapshot) || vs_id_pid(id) != vs_id_pid(snapshot))
         return false;
@@ -60,15 +60,33 @@ static bool has_ended_before_snapshot(const struct vs_id *id, const struct vs_id
            vs_id_inc(snapshot) - vs_id_inc(id) <= INCARNATIONS_SKIPPED_MAX;
 }
 
+/* Return the first sequence number of this id's owner that is foreign, or else ahead. */
+static uint64_t foreign_from(const struct fence_search *search, const struct vs_id *id)
+{
+    uint64_t seq;
+
+    if (search->lineage == NULL || *search->ret_has_foreign)
+        return search->limit;
+    seq = lineage_id_end(search->lineage, id);
+    if (seq < search->examined_seq)
+        seq = search->examined_seq;
+    if (seq == 0) /* No journal reserves that number. */
+        seq = 1;
+    return seq < search->limit ? seq : search->limit;
+}
+
 /* Return the key after which the search continues. `last` is the last key of a full page. */
-static struct frag_key next_position(const struct frag_key *last, const struct vs_id *snapshot,
+static struct frag_key next_position(const struct frag_key *last, const struct fence_search *search,
                                      uint64_t limit)
 {
+    const struct vs_id *snapshot = &search->snapshot;
     uint32_t inc = vs_id_inc(&last->chunk);
     struct frag_key next;
 
-    if (has_ended_before_snapshot(&last->chunk, snapshot))
+    if (is_below_snapshot(&last->chunk, snapshot))
         inc = vs_id_inc(snapshot);
+    else if (foreign_from(search, &last->chunk) < search->limit)
+        limit = foreign_from(search, &last->chunk);
     next = key_before(vs_id_pid(&last->chunk), inc, limit);
     if (frag_key_cmp(&next, last) < 0) /* The page ends with a malformed id. */
         return *last;
@@ -91,7 +109,11 @@ int fence_find_ahead(struct chunk_store *store, const struct fence_search *searc
         for (int i = 0; i < count; i++) {
             const struct vs_id *id = &page.keys[i].chunk;
 
-            if (!fence_id_is_well_formed(id) || vs_id_seq(id) < limit)
+            if (!fence_id_is_well_formed(id))
+                continue;
+            if (vs_id_seq(id) < search->limit && vs_id_seq(id) >= foreign_from(search, id))
+                *search->ret_has_foreign = true;
+            if (vs_id_seq(id) < limit)
                 continue;
             highest = vs_id_seq(id);
             limit = highest + FENCE_SEARCH_STEP;
@@ -102,7 +124,7 @@ int fence_find_ahead(struct chunk_store *store, const struct fence_search *searc
             *ret_seq = highest;
             return 1;
         }
-        after = next_position(&page.keys[count - 1], &search->snapshot, limit);
+        after = next_position(&page.keys[count - 1], search, limit);
     }
     return -E2BIG;
 }
@@ -120,18 +142,4 @@ int fence_find_chunk(struct chunk_store *store, const struct vs_id *chunk, bool 
     if (count <= 0)
         return count;
     return vs_id_cmp(&page.keys[0].chunk, chunk) == 0;
-}
-
-int fence_is_current(const struct fence_state *state, struct chunk_store *store)
-{
-    const struct fence_search search = { .limit = fence_limit(state) };
-    uint64_t seq;
-    int r;
-
-    if (state->mode == FENCE_REJECTED)
-        return 0;
-    r = fence_find_ahead(store, &search, &seq);
-    if (r < 0)
-        return r;
-    return r == 0;
 }

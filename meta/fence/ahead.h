@@ -1,5 +1,8 @@
 /* ahead: searches a node for ids that the metadata has not reserved (meta/model/fence_state.h).
  *
+ * The same walk finds *foreign* ids: their numbers have been reserved, but by another owner, so
+ * other metadata has written them (meta/model/lineage.h).
+ *
  * Happy path: ids sort by owner and then by sequence number, so one list request per owner finds
  * them. A disk responds from memory, and is not woken. Failure: the error of a list request; an
  * incomplete search proves nothing.
@@ -9,6 +12,7 @@
 #define VS_META_FENCE_AHEAD_H
 
 #include "meta/model/fence_state.h"
+#include "meta/model/lineage.h"
 #include "node/store/chunk_store.h"
 
 /* The highest sequence number is found with this tolerance, so that few requests suffice. */
@@ -16,9 +20,13 @@
 
 struct fence_search {
     uint64_t limit; /* the first sequence number that is ahead */
-    /* Optional: an id of the metadata's snapshot, if there is only one replica. The earlier
-     * incarnations of its owner had ended by then, so they are skipped. Each start adds an owner,
-     * and each request to a bucket takes a round trip. */
+    /* Optional, and read after `limit`. Without it no id is foreign. */
+    const struct lineage *lineage;
+    uint64_t examined_seq; /* No id below it is foreign (meta/model/salvage_mark.h). */
+    bool *ret_has_foreign; /* is set if one is found; needed with `lineage` */
+    /* Optional: an id of the metadata's snapshot, if there is only one replica. The lower
+     * incarnations of its owner cannot be ahead, so they are skipped. This is for buckets: each
+     * start adds an owner, and each request takes a round trip. */
     struct vs_id snapshot;
     bool from_memory; /* as in struct store_list */
 };
@@ -30,10 +38,5 @@ int fence_find_ahead(struct chunk_store *store, const struct fence_search *searc
 
 /* 1: the store has a fragment of this chunk; 0: it has none; or a negative code. */
 int fence_find_chunk(struct chunk_store *store, const struct vs_id *chunk, bool from_memory);
-
-/* 1: the metadata is not rejected, and knows every id on this store. 0: `vstackfs recover` has
- * something to gain. Or a negative code. The metadata must not be in use. ns_read_fence() of
- * meta/names/read.h reads its state. */
-int fence_is_current(const struct fence_state *state, struct chunk_store *store);
 
 #endif

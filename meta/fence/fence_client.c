@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "meta/model/format.h"
 #include "meta/model/manifest.h"
+#include "meta/names/runs.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,6 +33,102 @@ int fence_client_read(struct meta_client *meta, struct fence_state *ret)
         r = fence_state_decode(value.data, value.len, ret);
     vs_buf_close(&value);
     return r;
+}
+
+/* ---- the lineage ---- */
+
+#define NUMBERED_NAME_BYTES 32
+
+static int numbered_read(struct meta_client *meta, const char *prefix, uint64_t number,
+                         struct vs_buf *ret)
+{
+    char name[NUMBERED_NAME_BYTES];
+
+    snprintf(name, sizeof(name), "%s%llu", prefix, (unsigned long long)number);
+    return xattr_read(meta, NS_INO_TAIL, name, ret);
+}
+
+/* Returns the number of owners in the page. *from becomes the start of the next page. */
+static int owners_page_add(const struct vs_buf *page, struct lineage *l, uint64_t *from)
+{
+    struct vs_rd rd = vs_rd_init(page->data, page->len);
+    int count = 0;
+
+    l->legacy_seq = vs_rd_u64(&rd);
+    for (; rd.err == 0 && vs_rd_left(&rd) > 0; count++) {
+        const uint64_t owner = vs_rd_u64(&rd), end = vs_rd_u64(&rd);
+
+        if (owner < *from || owner > lineage_owner(UINT16_MAX, UINT32_MAX))
+            return -VS_ECORRUPT;
+        if (lineage_add_owner(l, owner, end) < 0)
+            return -ENOMEM;
+        *from = owner + 1;
+    }
+    return rd.err < 0 ? rd.err : count;
+}
+
+int fence_client_owners(struct meta_client *meta, struct lineage *l)
+{
+    uint64_t from = 0;
+    int r;
+
+    do {
+        struct vs_buf page;
+
+        r = numbered_read(meta, RUNS_XATTR_OWNERS, from, &page);
+        if (r == 0)
+            r = owners_page_add(&page, l, &from);
+        vs_buf_close(&page);
+    } while (r == RUNS_OWNERS_PAGE);
+    return r < 0 ? r : 0;
+}
+
+int fence_client_run_at(struct meta_client *meta, uint64_t slot, uint64_t *ret)
+{
+    struct vs_buf value;
+    int r = numbered_read(meta, RUNS_XATTR_RUN, slot, &value);
+
+    if (r == 0 && value.len != sizeof(*ret))
+        r = -VS_ECORRUPT;
+    if (r == 0) {
+        struct vs_rd rd = vs_rd_init(value.data, value.len);
+
+        *ret = vs_rd_u64(&rd);
+    }
+    vs_buf_close(&value);
+    return r;
+}
+
+int fence_client_salvage_mark(struct meta_client *meta, struct salvage_mark *ret)
+{
+    struct vs_buf value;
+    int r = xattr_read(meta, NS_INO_TAIL, SALVAGE_MARK_XATTR, &value);
+
+    if (r == 0) {
+        r = salvage_mark_decode(value.data, value.len, ret);
+    } else if (r == -EOPNOTSUPP) {
+        *ret = (struct salvage_mark){ .examined_seq = 0 };
+        r = 0;
+    }
+    vs_buf_close(&value);
+    return r;
+}
+
+int fence_client_is_behind(struct meta_client *meta)
+{
+    struct meta_req stats = { .op = META_STATS };
+    struct vs_buf mark;
+    int r = meta_call(meta, &stats);
+
+    if (r < 0)
+        return r;
+    if (hold_cause_of(stats.stats.brake) != HOLD_PRECAUTION)
+        return hold_cause_of(stats.stats.brake) != HOLD_NONE;
+    r = xattr_read(meta, NS_INO_TAIL, LEGACY_MARK_XATTR, &mark);
+    vs_buf_close(&mark);
+    if (r == -EOPNOTSUPP)
+        return 0;
+    return r < 0 ? r : 1;
 }
 
 /* ---- the snapshot ---- */
@@ -154,7 +251,7 @@ int fence_client_defer(struct meta_client *meta, const char *node)
 {
     struct ns_entry e = { .kind = NS_E_FENCE, .flags = FENCE_OP_DEFER };
 
-    return record_with_hold(meta, &e, "a drill or newer metadata has left data on node", node);
+    return record_with_hold(meta, &e, HOLD_REASON_DEFERRED, node);
 }
 
 int fence_client_reject(struct meta_client *meta, const char *node)
@@ -164,4 +261,16 @@ int fence_client_reject(struct meta_client *meta, const char *node)
     };
 
     return record_with_hold(meta, &e, "the metadata is older than node", node);
+}
+
+int fence_client_note_behind(struct meta_client *meta, const char *node)
+{
+    struct ns_entry e = {
+        .kind = NS_E_FENCE, .flags = FENCE_OP_BEHIND, .value = node, .value_len = strlen(node)
+    };
+    const int r = fence_client_has_format(meta, FORMAT_RUNS);
+
+    if (r == -EOPNOTSUPP)
+        return hold_begin(meta, "the metadata may lack changes on node", node);
+    return r < 0 ? r : meta_change(meta, &vs_clock_system, &e, NULL);
 }

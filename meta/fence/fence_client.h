@@ -6,11 +6,23 @@
 
 #include "meta/client/client.h"
 #include "meta/model/fence_state.h"
+#include "meta/model/lineage.h"
 #include "meta/model/place_value.h"
+#include "meta/model/salvage_mark.h"
 
 /* Read the state, with every change that was acknowledged before the call. -EOPNOTSUPP: the leader
  * runs version 1.0. */
 int fence_client_read(struct meta_client *meta, struct fence_state *ret);
+
+/* Add the owners of the lineage to `l`. -EOPNOTSUPP: the leader runs a version before 1.2. */
+int fence_client_owners(struct meta_client *meta, struct lineage *l);
+/* Read the run of a slot that has been applied. -EOPNOTSUPP: the metadata has no runs. */
+int fence_client_run_at(struct meta_client *meta, uint64_t slot, uint64_t *ret);
+/* Metadata without a mark gets a zeroed one. */
+int fence_client_salvage_mark(struct meta_client *meta, struct salvage_mark *ret);
+/* 1: by its deletion hold, the nodes have or may have changes that the metadata lacks; 0; or a
+ * negative code. */
+int fence_client_is_behind(struct meta_client *meta);
 
 /* Find the first chunk of the metadata's snapshot on the nodes. -ENOENT: there is no snapshot. */
 int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret);
@@ -32,5 +44,7 @@ int fence_client_raise(struct meta_client *meta, uint64_t target);
  * that is ahead. -EOPNOTSUPP: only the hold was recorded. */
 int fence_client_defer(struct meta_client *meta, const char *node);
 int fence_client_reject(struct meta_client *meta, const char *node);
+/* Begin a deletion hold whose reason is that this node has changes of another history. */
+int fence_client_note_behind(struct meta_client *meta, const char *node);
 
 #endif

@@ -31,7 +31,7 @@ struct id_fence {
     struct node_set raised; /* entries whose version needs no raise since their last check */
     bool has_witness;
     bool has_change; /* A user has asked for a change, so rebuilt metadata must be raised. */
-    bool has_logged_wait;
+    bool has_logged_wait, has_logged_foreign;
     bool is_stopped;
 };
 

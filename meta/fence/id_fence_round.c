@@ -11,6 +11,7 @@
 #include "meta/fence/fence_client.h"
 #include "meta/fence/id_fence_impl.h"
 #include "meta/model/format.h"
+#include "node/s3/s3_store.h"
 #include "node/store/store_version.h"
 
 #include <stdio.h>
@@ -35,6 +36,7 @@ struct node_search {
     int status;                 /* result of fence_find_ahead() */
     uint64_t seq;               /* result, if `status` is 1 */
     enum fence_finding finding; /* result of a check */
+    bool has_foreign;           /* likewise */
 };
 
 struct node_searches {
@@ -131,6 +133,7 @@ static int node_check(struct node_search *n)
         if (n->finding != FENCE_CURRENT)
             return 0;
         VS_ASSERT(fence_limit(&state) > n->search.limit);
+        n->search.lineage = NULL; /* It lacks the newer ids, and the older ones are searched. */
         n->search.limit = fence_limit(&state);
     }
     return -EAGAIN;
@@ -166,20 +169,55 @@ static void note_behind(struct id_fence *f, const char *node)
             node);
 }
 
-static int nodes_check(struct id_fence *f, const struct fence_state *state)
+/* Read what the metadata knows of ids, and let the searches use it. */
+static int searches_add_lineage(struct id_fence *f, const struct fence_state *state,
+                                struct node_searches *s, struct lineage *lineage)
 {
-    struct fence_search search = { .limit = fence_limit(state),
-                                   .from_memory = lists_from_memory(f) };
-    struct node_searches s;
-    int r;
+    struct vs_id snapshot = { .b = { 0 } };
+    struct salvage_mark mark;
+    int r = fence_client_salvage_mark(f->config.meta, &mark);
 
-    if (f->config.is_sole_replica && state->mode == FENCE_ARMED)
-        (void)fence_client_snapshot(f->config.meta, &search.snapshot); /* It only saves requests. */
-    r = searches_prepare(f, true, &search, &s);
+    if (r == 0)
+        r = fence_client_owners(f->config.meta, lineage);
     if (r < 0)
-        return r;
-    searches_run(f, &s, node_check_job);
-    for (const struct node_search *n = s.of; n < s.of + s.count; n++) {
+        return r == -EOPNOTSUPP ? 0 : r;
+    if (f->config.is_sole_replica && state->mode == FENCE_ARMED)
+        (void)fence_client_snapshot(f->config.meta, &snapshot); /* It only saves requests. */
+    for (struct node_search *n = s->of; n < s->of + s->count; n++) {
+        const uint32_t number = f->config.stores->entries[n->entry].node;
+        char path[STORE_SET_PATH_BYTES];
+
+        n->search.lineage = lineage;
+        n->search.examined_seq = salvage_mark_examined(&mark, number);
+        n->search.ret_has_foreign = &n->has_foreign;
+        if (s3_place_is(store_set_path(f->config.stores, n->entry, path)))
+            n->search.snapshot = snapshot;
+    }
+    return 0;
+}
+
+/* The other history may need fragments that this one has released, such as its snapshot. So the
+ * node stays unchecked, and gets no deletes, until the deletion hold has begun. */
+static void hold_for_other_history(struct id_fence *f, const struct fence_state *state,
+                                   struct node_search *n)
+{
+    const char *name = f->config.stores->entries[n->entry].name;
+    const bool is_ahead = n->finding == FENCE_BEHIND && fence_is_rebuilt(state);
+
+    if (n->status < 0 || f->status == ID_FENCE_REJECTED || !(n->has_foreign || is_ahead))
+        return;
+    n->status = fence_client_note_behind(f->config.meta, name);
+    if (n->status == 0 && !f->has_logged_foreign && !is_ahead)
+        vs_warn("metadata: node %s has changes that it lacks -> nothing is deleted; run "
+                "`vstackfs recover`",
+                name);
+    f->has_logged_foreign |= n->status == 0;
+}
+
+static void searches_conclude(struct id_fence *f, const struct fence_state *state,
+                              struct node_searches *s)
+{
+    for (const struct node_search *n = s->of; n < s->of + s->count; n++) {
         const char *name = f->config.stores->entries[n->entry].name;
 
         if (n->status == 0 && n->finding == FENCE_OLD)
@@ -187,16 +225,35 @@ static int nodes_check(struct id_fence *f, const struct fence_state *state)
         if (n->status == 0 && n->finding == FENCE_BEHIND)
             note_behind(f, name);
     }
+    for (struct node_search *n = s->of; n < s->of + s->count; n++)
+        hold_for_other_history(f, state, n);
     /* The marks come last, because each opens a gate unless the status above keeps it closed. */
-    for (const struct node_search *n = s.of; n < s.of + s.count; n++) {
+    for (const struct node_search *n = s->of; n < s->of + s->count; n++) {
         if (n->status < 0)
             continue;
         n->store->gate_mark = n->mark;
         shared_node_set_remove(&f->were_down, n->entry);
         node_set_remove(&f->raised, n->entry);
     }
+}
+
+static int nodes_check(struct id_fence *f, const struct fence_state *state)
+{
+    const struct fence_search search = { .limit = fence_limit(state),
+                                         .from_memory = lists_from_memory(f) };
+    struct lineage lineage = { .legacy_seq = 0 };
+    struct node_searches s;
+    int r = searches_prepare(f, true, &search, &s);
+
+    if (r == 0 && s.count > 0)
+        r = searches_add_lineage(f, state, &s, &lineage);
+    if (r == 0) {
+        searches_run(f, &s, node_check_job);
+        searches_conclude(f, state, &s);
+    }
+    lineage_close(&lineage);
     free(s.of);
-    return 0;
+    return r;
 }
 
 /* Return the store of entry `i` if it is up and checked, or NULL. */

@@ -11,6 +11,7 @@
 #include "common/http/identity.h"
 #include "common/os/waiter.h"
 #include "meta/client/reg_rule.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/place_value.h"
 #include <string.h>
 
@@ -24,7 +25,7 @@ int collect_is_braked(const struct collect_env *env)
     struct meta_req r = { .op = META_STATS };
     int status = meta_call(env->meta, &r);
 
-    return status < 0 ? status : r.stats.brake[0] != '\0';
+    return status < 0 ? status : (int)hold_cause_of(r.stats.brake);
 }
 
 int collect_brake(const struct collect_env *env, const char *why)

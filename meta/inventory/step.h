@@ -22,7 +22,8 @@ struct collect_env {
     struct shared_node_set *missed;
 };
 
-/* collect_is_braked() says whether garbage collection is stopped: 0, 1, or a negative code.
+/* collect_is_braked() says whether garbage collection is stopped: an enum hold_cause, which is
+ * positive if so, or a negative code.
  * collect_brake() stops it for the reason `why`, or allows it again with ""; the result is that of
  * meta_change(). */
 int collect_is_braked(const struct collect_env *env);

@@ -78,6 +78,7 @@ static uint32_t entry_groups(unsigned kind)
         [NS_E_TRASH] = G_KNOWN | G_PARENT | G_INO | G_NEW_NAME | G_FLAGS | G_ATTR | G_BASE |
                        G_COUNT | G_IDS | G_RELEASED,
         [NS_E_FENCE] = G_KNOWN | G_FLAGS | G_VALUE | G_COUNT,
+        [NS_E_RUN] = G_KNOWN | G_COUNT,
     };
 
     return kind < sizeof(groups) / sizeof(groups[0]) ? groups[kind] : 0;

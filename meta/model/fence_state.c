@@ -5,6 +5,7 @@
 #include "meta/model/fields.h"
 #include "meta/model/redundancy.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define RECORD_NAME      "user.vstack.fence"
@@ -55,6 +56,30 @@ int fence_state_decode(const void *bytes, size_t len, struct fence_state *ret)
         return -VS_ECORRUPT;
     *ret = s;
     return 0;
+}
+
+/* ---- the reason of a deletion hold ---- */
+
+/* These texts are part of the format. The name of a node follows. */
+#define REASON_OLDER_BACKUP  "the metadata was restored from a backup, and lacks changes on node "
+#define REASON_OTHER_HISTORY "the metadata lacks changes on node "
+
+enum hold_cause hold_cause_of(const char *reason)
+{
+    if (strncmp(reason, REASON_OLDER_BACKUP, strlen(REASON_OLDER_BACKUP)) == 0)
+        return HOLD_OLDER_BACKUP;
+    if (strncmp(reason, HOLD_REASON_DEFERRED, strlen(HOLD_REASON_DEFERRED)) == 0)
+        return HOLD_OLDER_BACKUP;
+    if (strncmp(reason, REASON_OTHER_HISTORY, strlen(REASON_OTHER_HISTORY)) == 0)
+        return HOLD_OTHER_HISTORY;
+    return reason[0] != '\0' ? HOLD_PRECAUTION : HOLD_NONE;
+}
+
+void hold_reason_make(enum hold_cause cause, const char *node, char ret[NS_BRAKE_BYTES_MAX + 1])
+{
+    VS_ASSERT(cause == HOLD_OLDER_BACKUP || cause == HOLD_OTHER_HISTORY);
+    snprintf(ret, NS_BRAKE_BYTES_MAX + 1, "%s%s",
+             cause == HOLD_OLDER_BACKUP ? REASON_OLDER_BACKUP : REASON_OTHER_HISTORY, node);
 }
 
 /* ---- comparing the metadata with a node ---- */
@@ -168,6 +193,7 @@ enum fence_change fence_change_of(const struct ns_entry *e)
     case NS_E_CLUSTER:
     case NS_E_MEMBERS:
     case NS_E_FENCE:
+    case NS_E_RUN:
     case NS_E_MOUNT:
     case NS_E_MOUNT_END:
     case NS_E_SESSION_TOUCH:

@@ -38,7 +38,25 @@ enum fence_op {
     FENCE_OP_RAISE = 1,  /* count: the least next sequence number. Arms the fence. */
     FENCE_OP_DEFER = 2,  /* Unarmed metadata becomes like restored metadata. */
     FENCE_OP_REJECT = 3, /* value: the name of the node that is ahead */
+    /* Begins a deletion hold, or gives it the reason that the node in `value` has changes of
+     * another history. It needs cluster format 11. */
+    FENCE_OP_BEHIND = 4,
 };
+
+/* What the reason of a deletion hold says about the nodes. */
+enum hold_cause {
+    HOLD_NONE,
+    HOLD_PRECAUTION,    /* Nothing is known to be missing. */
+    HOLD_OLDER_BACKUP,  /* The user has restored metadata that lacks changes. */
+    HOLD_OTHER_HISTORY, /* A node has turned up with changes that the metadata lacks. */
+};
+
+/* Metadata of version 1.0 is treated like restored metadata if a node is ahead. */
+#define HOLD_REASON_DEFERRED "a drill or newer metadata has left data on node"
+
+enum hold_cause hold_cause_of(const char *reason);
+/* Write the reason for one of the last two causes. */
+void hold_reason_make(enum hold_cause cause, const char *node, char ret[NS_BRAKE_BYTES_MAX + 1]);
 
 struct fence_state {
     uint8_t mode;         /* enum fence_mode */

@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "meta/model/acl.h"
+#include "meta/model/fence_state.h"
 #include "meta/model/redundancy_rules.h"
 #include "meta/model/trash_subtree.h"
 
@@ -111,6 +112,11 @@ static bool needs_format_10(const struct ns_entry *e)
     return e->kind == NS_E_TRASH && e->flags >= TRASH_OP_EXPECT;
 }
 
+static bool needs_format_11(const struct ns_entry *e)
+{
+    return e->kind == NS_E_RUN || (e->kind == NS_E_FENCE && e->flags >= FENCE_OP_BEHIND);
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -128,6 +134,7 @@ static const struct format_row {
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
     [10] = { "1.1.0+737e55e2", needs_format_10, NULL },
+    [11] = { "1.2.0", needs_format_11, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

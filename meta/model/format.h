@@ -25,6 +25,7 @@
 #define FORMAT_SMALL_FILES 10u /* the first whose trash knows small files that are in chunks */
 #define FORMAT_STORE_ID    10u /* the first whose nodes refuse the programs before version 1.2 */
 #define FORMAT_REPAIR      10u /* the first in which a repack may follow another */
+#define FORMAT_RUNS        11u /* the first with the entry NS_E_RUN */
 
 /* Clients read the format that is in use as this attribute, a u8. Older replicas lack it. */
 #define FORMAT_XATTR     "format"

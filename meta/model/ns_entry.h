@@ -68,8 +68,8 @@ struct ns_new_content {
  * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
  * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. 5 adds
  * ACLs. 6 allows CRC-64 digests. 7 adds the fence. 8 completes the policy `hold`. 9 adds what the
- * trash needs to keep without an alarm, and to expire by running time. */
-#define NS_RULES 9
+ * trash needs to keep without an alarm, and to expire by running time. 10 adds runs. */
+#define NS_RULES 10
 
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */

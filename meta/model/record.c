@@ -69,6 +69,24 @@ static void state_more_fields(struct vs_fields *f, void *record)
     field_bool(f, &s->encrypted);
 }
 
+static void state_run_fields(struct vs_fields *f, void *record)
+{
+    struct ns_state *s = record;
+
+    field_bool(f, &s->has_acls);
+    vs_field_u64(f, &s->first_run);
+    vs_field_u64(f, &s->run);
+    vs_field_u64(f, &s->run_slot);
+}
+
+static void run_fields(struct vs_fields *f, void *record)
+{
+    struct ns_run *run = record;
+
+    vs_field_u64(f, &run->first_slot);
+    vs_field_u64(f, &run->last_slot);
+}
+
 /* ---- inodes ---- */
 
 /* An older version ignores unknown flags, and would grant the mask of an ACL to the group. It does
@@ -130,6 +148,14 @@ static void inode_fields(struct vs_fields *f, void *record)
     i->attr = attr;
     if (i->xattr_list_bytes > 0)
         i->attr.flags |= NS_F_XATTRS;
+}
+
+static void inode_stamp_fields(struct vs_fields *f, void *record)
+{
+    struct ns_inode *i = record;
+
+    vs_field_u64(f, &i->stamp.run);
+    vs_field_u64(f, &i->stamp.slot);
 }
 
 /* ---- names and directory entries ---- */
@@ -300,7 +326,7 @@ static const struct record_kind {
     vs_fields_fn *more;
 } kinds[] = {
     [NS_T_STATE] = { state_fields, sizeof(struct ns_state), state_more_fields },
-    [NS_T_INODE] = { inode_fields, sizeof(struct ns_inode) },
+    [NS_T_INODE] = { inode_fields, sizeof(struct ns_inode), inode_stamp_fields },
     [NS_T_NAME] = { link_fields, sizeof(struct ns_link) },
     [NS_T_COOKIE] = { item_fields, sizeof(struct ns_item) },
     [NS_T_SESSION] = { session_fields, sizeof(struct ns_session), session_more_fields },
@@ -331,6 +357,8 @@ static const struct record_kind {
     [NS_T_TRASH_HELD_IN] = { trash_held_in_fields, sizeof(struct trash_held_in) },
     [NS_T_TRASH_AGE] = { trash_age_fields, sizeof(struct trash_age) },
     [NS_T_TRASH_WITNESS] = { trash_witness_fields, sizeof(struct clock_witness) },
+    [NS_T_RUN] = { run_fields, sizeof(struct ns_run) },
+    [NS_T_OWNER] = { number_fields, sizeof(uint64_t) },
 };
 
 static const struct record_kind *kind_of(unsigned table)
@@ -340,12 +368,14 @@ static const struct record_kind *kind_of(unsigned table)
 }
 
 #define STATE_FORMAT_ACLS 3 /* has the fields of the second format */
+#define STATE_FORMAT_RUNS 4 /* has those, and then state_run_fields() */
 
 /* Return the format of a record. The second format is used only if one of the added fields is not
  * 0, so that each record has only one encoding. */
 static uint8_t format_of(unsigned table, const void *record)
 {
     const struct ns_state *state = record;
+    const struct ns_inode *inode = record;
     const struct ns_session *s = record;
     const struct ns_mount *m = record;
     const struct ns_node *n = record;
@@ -357,6 +387,10 @@ static uint8_t format_of(unsigned table, const void *record)
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 
+    if (table == NS_T_INODE)
+        says_more = inode->stamp.run != 0 || inode->stamp.slot != 0;
+    if (table == NS_T_STATE && state->first_run != 0)
+        return STATE_FORMAT_RUNS;
     if (table == NS_T_STATE && state->has_acls)
         return STATE_FORMAT_ACLS;
     return says_more ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT;
@@ -372,6 +406,8 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
     (void)vs_fields_write(&w, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_write(&w, kind->more, record);
+    if (format == STATE_FORMAT_RUNS)
+        (void)vs_fields_write(&w, state_run_fields, record);
     return w.err;
 }
 
@@ -380,6 +416,7 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
     const struct record_kind *kind = kind_of(table);
     struct vs_rd r = vs_rd_init(bytes, len);
     uint8_t format = vs_rd_u8(&r);
+    const bool has_runs = table == NS_T_STATE && format == STATE_FORMAT_RUNS;
 
     memset(record, 0, kind->size);
     if (len == 0 && kind->fields == released_fields)
@@ -388,11 +425,13 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         return -VS_ECORRUPT;
     if (table == NS_T_STATE && format == STATE_FORMAT_ACLS)
         ((struct ns_state *)record)->has_acls = true;
-    else if (format > (kind->more != NULL ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT))
+    else if (!has_runs && format > (kind->more != NULL ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT))
         return -VS_ENEWER;
     (void)vs_fields_read(&r, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_read(&r, kind->more, record);
+    if (has_runs)
+        (void)vs_fields_read(&r, state_run_fields, record);
     if (r.err == 0 && format != format_of(table, record))
         r.err = -VS_ECORRUPT;
     return r.err < 0 ? r.err : vs_rd_done(&r);

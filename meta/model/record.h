@@ -7,6 +7,7 @@
 
 #include "common/cluster/member_set.h"
 #include "meta/model/fields.h"
+#include "meta/model/lineage.h"
 #include "meta/model/schema.h"
 #include "meta/model/types.h"
 
@@ -23,6 +24,15 @@ struct ns_state {
     /* whether the store was ever given keys (NS_KEYS_XATTR); it makes older versions refuse it */
     bool encrypted;
     bool has_acls; /* an ACL was stored at some time, so older versions must refuse the library */
+    uint64_t first_run; /* 0: there has been no run (meta/model/lineage.h) */
+    uint64_t run;       /* the current one; 0 also between a salvage and the next RUN */
+    uint64_t run_slot;  /* its last slot that is not a no-op */
+};
+
+/* Table RUN. The state record has the last slot of the current run. */
+struct ns_run {
+    uint64_t first_slot; /* 0: it is a run of another history, which a salvage has merged */
+    uint64_t last_slot;
 };
 
 /* Table INODE: the attributes that clients see, and fields that only the rules of the journal
@@ -34,6 +44,7 @@ struct ns_inode {
     uint64_t chunks;           /* number of data chunks of the content */
     uint32_t xattr_list_bytes; /* names of the extended attributes, with a NUL after each */
     uint32_t xattr_bytes;      /* values of the extended attributes */
+    struct stamp stamp;        /* of the last entry that has set the change time */
 };
 
 /* Table NAME: the inode that a name in a directory means. */

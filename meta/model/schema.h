@@ -93,6 +93,9 @@ enum ns_table {
     /* meta/model/trash_age.h describes these */
     NS_T_TRASH_AGE = 'r',
     NS_T_TRASH_WITNESS = 's',
+    /* the lineage; meta/model/lineage.h describes it */
+    NS_T_RUN = 't',   /* id -> struct ns_run */
+    NS_T_OWNER = 'u', /* lineage_owner() -> the sequence number after its last id */
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "meta/model/entry.h"
 #include "meta/model/fields.h"
+#include "meta/model/lineage.h"
 #include "meta/model/schema.h"
 #include <errno.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 
 #define FORMAT_PLAIN   1
 #define FORMAT_EFFECTS 2
+#define FORMAT_RUN     3
 #define FORMAT_AT      4 /* offset of the format in a record */
 #define KIND_AT        1 /* offset of the kind in an encoded entry */
 
@@ -76,6 +78,7 @@ bool tail_is_dispensable(const struct tail_entry *t)
     case NS_E_MOUNT:
     case NS_E_MOUNT_END:
     case NS_E_FENCE:
+    case NS_E_RUN:
     case NS_E_VIEWS: /* A view must not wake the disks of the log. */
         return true;
     case NS_E_SWAP:
@@ -109,6 +112,23 @@ bool tail_changes_keys(const struct tail_entry *t)
               memcmp(e.name, NS_KEYS_XATTR, e.name_len) == 0;
     free(ids);
     return changes;
+}
+
+bool tail_entry_is_noop(const struct tail_entry *t)
+{
+    return t->len <= KIND_AT || t->bytes[KIND_AT] == NS_E_NOP;
+}
+
+uint64_t tail_entry_run(const struct tail_entry *t)
+{
+    struct ns_entry e;
+    void *ids = NULL;
+
+    if (t->len <= KIND_AT || t->bytes[KIND_AT] != NS_E_RUN ||
+        ns_entry_decode(t->bytes, t->len, &e, &ids) < 0)
+        return 0;
+    free(ids);
+    return e.count == lineage_run_id(e.count) ? e.count : 0;
 }
 
 int64_t tail_entry_ns(const struct tail_entry *t)
@@ -178,6 +198,10 @@ static void record_fields(struct vs_fields *f, void *record)
     vs_field_u64(f, &t->continues);
     vs_field_u64(f, &t->after);
     vs_field_u64(f, &t->upto);
+    if (t->has_run) {
+        vs_field_u64(f, &t->run);
+        field_bool(f, &t->has_effects);
+    }
     field_blob(f, &entries, &t->entries_len, TAIL_RECORD_BYTES_MAX);
     if (t->has_effects)
         field_blob(f, &effects, &t->effects_len, TAIL_RECORD_BYTES_MAX);
@@ -190,12 +214,12 @@ static void record_fields(struct vs_fields *f, void *record)
 int tail_record_encode(const struct tail_record *t, struct vs_buf *ret)
 {
     size_t start = ret->len;
+    const uint8_t format = t->has_effects ? FORMAT_EFFECTS : FORMAT_PLAIN;
     struct vs_wr w;
 
     if (t->upto < t->after || entries_check(t) < 0)
         return -EINVAL;
-    w = sealed_begin(ret, TAIL_RECORD_BYTES_MAX, tail_magic,
-                     t->has_effects ? FORMAT_EFFECTS : FORMAT_PLAIN);
+    w = sealed_begin(ret, TAIL_RECORD_BYTES_MAX, tail_magic, t->has_run ? FORMAT_RUN : format);
     (void)vs_fields_write(&w, record_fields, t);
     return sealed_end(&w, start);
 }
@@ -205,11 +229,12 @@ int tail_record_decode(const void *bytes, size_t len, struct tail_record *ret)
     struct tail_record t = { 0 };
     struct vs_rd rd;
     int r = len > TAIL_RECORD_BYTES_MAX ? -VS_ECORRUPT
-                                        : sealed_open(bytes, len, tail_magic, FORMAT_EFFECTS, &rd);
+                                        : sealed_open(bytes, len, tail_magic, FORMAT_RUN, &rd);
 
     if (r < 0)
         return r;
     t.has_effects = ((const uint8_t *)bytes)[FORMAT_AT] == FORMAT_EFFECTS;
+    t.has_run = ((const uint8_t *)bytes)[FORMAT_AT] == FORMAT_RUN;
     (void)vs_fields_read(&rd, record_fields, &t);
     r = vs_rd_done(&rd);
     if (r == 0 && t.upto < t.after)

@@ -21,7 +21,7 @@
 /* a record is stored as one chunk */
 #define TAIL_RECORD_BYTES_MAX (8u << 20)
 /* size of a record without its entries and effects */
-#define TAIL_HEAD_BYTES       (4 + 1 + VS_ID_BYTES + 3 * 8 + 4 + 4 + 4)
+#define TAIL_HEAD_BYTES       (4 + 1 + VS_ID_BYTES + 4 * 8 + 1 + 4 + 4 + 4)
 
 /* If the mount number of an upload session has this bit, the session keeps the tail of that mount.
  * It is no upload and stays open as long as the tail is needed. The numbers of mounts themselves
@@ -33,9 +33,11 @@ struct tail_record {
     uint64_t continues; /* the upload session before that of this record; 0 when there is none */
     uint64_t after;     /* the record has the slots from after + 1 ... */
     uint64_t upto;      /* ... up to this one; equal to `after` if it has no entries */
+    bool has_run;       /* Then the record has format 3. */
+    uint64_t run;       /* of the slot `after` (meta/model/lineage.h); 0 before the first run */
     const uint8_t *entries;
     size_t entries_len;
-    bool has_effects; /* Then the record has format 2. */
+    bool has_effects; /* Then the record has at least format 2. */
     const uint8_t *effects;
     size_t effects_len;
 };
@@ -67,6 +69,9 @@ bool tail_is_dispensable(const struct tail_entry *t);
 uint64_t tail_skip_dispensable(const void *entries, size_t len, uint64_t after);
 /* Say whether this entry changes the key slots of the store (NS_KEYS_XATTR). */
 bool tail_changes_keys(const struct tail_entry *t);
+bool tail_entry_is_noop(const struct tail_entry *t);
+/* Return the id of the run that this entry begins, or 0. */
+uint64_t tail_entry_run(const struct tail_entry *t);
 /* Return the time at which the entry was proposed, in nanoseconds since 1970; 0 when unknown. */
 int64_t tail_entry_ns(const struct tail_entry *t);
 

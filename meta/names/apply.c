@@ -132,6 +132,7 @@ static ns_rule_fn *apply_rule(unsigned kind)
         [NS_E_VIEWS] = ns_rule_views,
         [NS_E_TRASH] = ns_rule_trash,
         [NS_E_FENCE] = ns_rule_fence,
+        [NS_E_RUN] = ns_rule_run,
     };
 
     return kind < sizeof(rules) / sizeof(rules[0]) ? rules[kind] : NULL;
@@ -255,6 +256,9 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
     tx.in = a->in;
     tx.out = a->out;
     apply_rule_run(a, &tx, e, &answer);
+    /* After a rollback, the new leader's no-op takes a slot that the lost run has used, too. */
+    if (tx.state.run != 0 && e->kind != NS_E_NOP)
+        tx.state.run_slot = slot;
     a->fail = tx.fail < 0 ? tx.fail : apply_write(a, &tx, slot);
     if (a->fail == 0) {
         feed_note(a->feed, slot, e->client, a->batch);

@@ -6,7 +6,9 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
+#include "meta/model/format.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static uint64_t at_least(uint64_t value, uint64_t least)
@@ -66,6 +68,27 @@ static int fence_reject(struct ns_tx *tx, const struct ns_entry *e)
     return fence_store(tx);
 }
 
+/* The first such reason stays, so that every check of a node may repeat the entry. */
+static int fence_note_behind(struct ns_tx *tx, const struct ns_entry *e)
+{
+    const struct ns_key key = ns_key(NS_T_BRAKE);
+    const bool is_restored = tx->fence.mode == FENCE_RESTORED;
+    char reason[NS_BRAKE_BYTES_MAX + 1] = "", node[FENCE_NODE_NAME_BYTES];
+    const uint8_t *value;
+    size_t len;
+
+    if (e->value_len == 0 || e->value_len >= FENCE_NODE_NAME_BYTES)
+        return -EINVAL;
+    if (ns_tx_get(tx, &key, &value, &len) == 0)
+        snprintf(reason, sizeof(reason), "%.*s", (int)len, (const char *)value);
+    if (hold_cause_of(reason) > HOLD_PRECAUTION)
+        return 0;
+    snprintf(node, sizeof(node), "%.*s", (int)e->value_len, (const char *)e->value);
+    hold_reason_make(is_restored ? HOLD_OLDER_BACKUP : HOLD_OTHER_HISTORY, node, reason);
+    ns_tx_put(tx, &key, reason, strlen(reason));
+    return 0;
+}
+
 int ns_rule_fence(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     (void)a;
@@ -76,6 +99,8 @@ int ns_rule_fence(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         return fence_defer(tx);
     case FENCE_OP_REJECT:
         return fence_reject(tx, e);
+    case FENCE_OP_BEHIND:
+        return tx->rules + 1u >= FORMAT_RUNS ? fence_note_behind(tx, e) : -EINVAL;
     default:
         return -EINVAL;
     }

@@ -12,6 +12,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/names/prune.h"
+#include "meta/names/runs.h"
 
 #include <string.h>
 
@@ -111,6 +112,7 @@ static int session_reserve(struct ns_tx *tx, uint64_t session, struct ns_session
     tx->state.next_seq += count;
     /* Invariant I6: reserved numbers are never reserved again. */
     VS_ASSERT(tx->state.next_seq > *ret_first);
+    ns_runs_note_ids(tx, s);
     s->extended = tx->now;
     s->keepalives++;
     range = ns_key_u64x2(NS_T_SESSION_IDS, session, s->last_first);

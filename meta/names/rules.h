@@ -43,6 +43,8 @@ int ns_mounts_live(struct ns_tx *tx);
 ns_rule_fn ns_rule_trash;
 /* function of meta/names/rule_fence.c */
 ns_rule_fn ns_rule_fence;
+/* function of meta/names/runs.c */
+ns_rule_fn ns_rule_run;
 /* function of meta/names/rule_views.c */
 ns_rule_fn ns_rule_views;
 /* functions of meta/names/rule_cluster.c */

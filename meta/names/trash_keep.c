@@ -12,6 +12,7 @@
 #include "meta/model/trash_xattrs.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
+#include "meta/names/runs.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -156,6 +157,7 @@ void ns_trash_keep_version(struct ns_tx *tx, const struct ns_inode *i, struct tr
         ns_tx_put_encoded(tx, &to, vs_buf_append(&tx->out, value, len, KV_VALUE_BYTES_MAX));
     if (i->xattr_list_bytes > 0)
         (void)ns_xattr_copy(tx, i, &version);
+    ns_runs_stamp(tx, &version);
     ns_tx_put_inode(tx, &version);
     t->flags |= TRASH_F_KEPT;
     t->id_limit = tx->state.next_seq;

@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
+#include "meta/names/runs.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -84,8 +85,13 @@ int ns_tx_inode(struct ns_tx *tx, uint64_t ino, struct ns_inode *ret)
 void ns_tx_put_inode(struct ns_tx *tx, const struct ns_inode *i)
 {
     struct ns_key key = ns_key_u64(NS_T_INODE, i->attr.ino);
+    struct ns_inode stamped = *i;
+    /* Background work keeps the change time, and must not look like a user's change in a merge. */
+    const bool is_changed = i->attr.ctime.s == tx->now.s && i->attr.ctime.ns == tx->now.ns;
 
-    ns_tx_store(tx, &key, i);
+    if (is_changed)
+        ns_runs_stamp(tx, &stamped);
+    ns_tx_store(tx, &key, &stamped);
 }
 
 bool ns_is_dir(const struct ns_inode *i)

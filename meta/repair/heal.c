@@ -179,6 +179,8 @@ static void deletion_hold_update(struct heal *h)
 {
     const int held = collect_is_braked(&(struct collect_env){ .meta = h->config.meta });
 
+    if (held >= 0)
+        h->now.hold_cause = (uint8_t)held;
     if (held < 0 || (held > 0) == h->now.has_deletion_hold)
         return;
     h->now.has_deletion_hold = held > 0;

@@ -90,6 +90,7 @@ void heal_report_update(struct heal *h)
     r->is_known = true;
     r->fence = h->fence;
     r->has_deletion_hold = h->now.has_deletion_hold;
+    r->hold_cause = h->now.hold_cause;
     r->is_looking = (h->is_changed && h->now.count > 0) || (due == 0 && has_more);
     r->is_auditing = is_auditing(h);
     r->tolerates = h->config.counts_tolerance ? h->count.result : (struct tolerance){ 0 };

@@ -43,6 +43,7 @@ struct heal_stores {
     bool has_away;      /* Some store is AWAY. */
     bool has_left_over; /* A store that is being emptied needs another pass; the owner clears it. */
     bool has_deletion_hold; /* set by the owner */
+    uint8_t hold_cause;     /* likewise; enum hold_cause */
     /* No chunk has a fragment on a LEAVING store. The owner determines this only while segment
      * copies may wait for it (heal_segment_leaves_last()). */
     bool are_chunks_drained;

@@ -125,6 +125,8 @@ static void act_apply(struct journal_member *m, const struct journal_apply *a)
 {
     struct meta_req *r = (struct meta_req *)(uintptr_t)a->token;
 
+    if (a->token == MEMBER_TOKEN_RUN)
+        r = NULL;
     if (a->entry != NULL)
         member_note_entry(m, a->entry->bytes, a->entry->len);
     m->applying[a->slot % JOURNAL_APPLIES_MAX] = journal_entry_get(a->entry);
@@ -158,9 +160,11 @@ static int answer_status(enum journal_answer_kind kind)
 }
 
 /* The lowest bit of a token distinguishes reads from changes. */
-static void act_answer(const struct journal_answer *a)
+static void act_answer(struct journal_member *m, const struct journal_answer *a)
 {
-    if (a->token & 1) {
+    if (a->token == MEMBER_TOKEN_RUN) { /* It has failed, so the next change begins a run. */
+        m->run_ballot = (struct paxos_ballot){ 0 };
+    } else if (a->token & 1) {
         struct journal_member_read *r =
             (struct journal_member_read *)(uintptr_t)(a->token & ~UINT64_C(1));
 
@@ -217,7 +221,7 @@ void member_act(struct journal_member *m)
     if (out->config_epoch != 0 && m->config.link->config != NULL)
         m->config.link->config(m->config.link, out->config_epoch, out->config_from);
     for (unsigned n = 0; n < out->answers; n++)
-        act_answer(&out->answer[n]);
+        act_answer(m, &out->answer[n]);
 }
 
 void member_step(struct journal_member *m, struct journal_event *ev)

@@ -2,8 +2,10 @@
  * which are proposed when the journal has room and wait until then. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/base/rand.h"
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
+#include "meta/model/lineage.h"
 #include "meta/replica/journal_member_impl.h"
 
 unsigned journal_member_format(struct journal_member *m)
@@ -71,6 +73,32 @@ static struct meta_req *member_next_change(struct journal_member *m)
     return r;
 }
 
+static bool needs_run(const struct journal_member *m)
+{
+    const bool takes_changes = m->journal.role == JOURNAL_LEADING && m->journal.is_open;
+
+    return takes_changes && m->format >= FORMAT_RUNS &&
+           paxos_ballot_cmp(&m->run_ballot, &m->journal.ballot) != 0;
+}
+
+/* A leader cannot know whether its journal was rolled back, so it begins a run before its first
+ * change (meta/model/lineage.h). Nobody waits for that entry. */
+static int run_propose(struct journal_member *m, struct journal_proposal *ret)
+{
+    struct ns_entry e = { .kind = NS_E_RUN };
+    struct meta_req request = { .op = META_CHANGE, .entry = &e };
+    int r;
+
+    vs_rand_system(&e.count, sizeof(e.count));
+    e.count = lineage_run_id(e.count);
+    r = member_encode(m, &request, &ret->entry);
+    if (r < 0)
+        return r;
+    ret->token = MEMBER_TOKEN_RUN;
+    m->run_ballot = m->journal.ballot;
+    return 0;
+}
+
 /* Propose waiting changes, as many in one step as the journal takes. */
 void member_on_changes(struct journal_member *m)
 {
@@ -80,12 +108,17 @@ void member_on_changes(struct journal_member *m)
 
     while (!vs_list_empty(&m->pending) && (room = journal_room(&m->journal)) > 0) {
         struct journal_event ev = { .kind = JOURNAL_EV_PROPOSE, .proposals = proposal };
+        int run_status = 0;
 
+        if (needs_run(m)) {
+            run_status = run_propose(m, &proposal[0]);
+            ev.count = run_status == 0;
+        }
         while (ev.count < JOURNAL_ITEMS_MAX && ev.count < room &&
                (r = member_next_change(m)) != NULL) {
             struct journal_proposal *p = &proposal[ev.count];
 
-            r->status = member_encode(m, r, &p->entry);
+            r->status = run_status < 0 ? run_status : member_encode(m, r, &p->entry);
             if (r->status < 0) {
                 r->done(r);
                 continue;

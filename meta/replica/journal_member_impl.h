@@ -14,6 +14,9 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+/* The token of an entry RUN, for which nobody waits. Other tokens are addresses of requests. */
+#define MEMBER_TOKEN_RUN 2
+
 struct member_message {
     struct vs_list link;
     uint32_t from;
@@ -51,7 +54,8 @@ struct journal_member {
     bool writes_here, applies_here;
     pthread_t thread;
     _Atomic uint32_t leader;
-    bool is_candidate; /* as of the last step */
+    bool is_candidate;              /* as of the last step */
+    struct paxos_ballot run_ballot; /* with which this replica has last proposed an entry RUN */
     _Atomic uint64_t applied_seen, commit_seen, epoch_seen;
     _Atomic int failed_seen;
     _Atomic unsigned format; /* the cluster format; it only grows */

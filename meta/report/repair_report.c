@@ -1,6 +1,7 @@
 /* repair_report: writes and reads the report of the repair as JSON. */
 #include "meta/report/repair_report.h"
 #include "common/base/time_span.h"
+#include "meta/model/fence_state.h"
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -67,6 +68,9 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set_bool(j, "recode_postponed", true);
     if (r->has_deletion_hold)
         vs_json_set_bool(j, "deletion_hold", true);
+    if (r->hold_cause > HOLD_PRECAUTION)
+        vs_json_set_bool(j, r->hold_cause == HOLD_OLDER_BACKUP ? "older_backup" : "other_history",
+                         true);
     if (r->fence != REPAIR_FENCE_NONE)
         vs_json_set_text(j, "fence", fence_names[r->fence]);
     if (r->settings_age_ms > 0)
@@ -118,6 +122,10 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "recode_seconds_left", &r.recode_left_s);
     (void)vs_json_get_bool(j, "recode_postponed", &r.is_recode_postponed);
     (void)vs_json_get_bool(j, "deletion_hold", &r.has_deletion_hold);
+    if (vs_json_get(j, "older_backup") != NULL)
+        r.hold_cause = HOLD_OLDER_BACKUP;
+    if (vs_json_get(j, "other_history") != NULL)
+        r.hold_cause = HOLD_OTHER_HISTORY;
     r.fence = fence_of_name(vs_json_get_text(j, "fence"));
     (void)vs_json_get_u64(j, "settings_age_ms", &r.settings_age_ms);
     return r;

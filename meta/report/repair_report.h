@@ -55,6 +55,7 @@ struct repair_report {
     bool is_recode_postponed;    /* The daily budget is used up. */
     enum repair_fence fence;
     bool has_deletion_hold; /* Repair only adds; moves and conversions wait. */
+    uint8_t hold_cause;     /* enum hold_cause */
     /* The report covers all settings that were made more than so long ago; 0 when unknown. */
     uint64_t settings_age_ms;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */

@@ -1,6 +1,7 @@
 /* verdict_fence: the rules about metadata that is, or may be, older than its nodes, and about
  * nodes that are behind the metadata. */
 #include "common/base/time_span.h"
+#include "meta/model/fence_state.h"
 #include "meta/report/verdict_impl.h"
 
 void verdict_rule_metadata_old(const struct verdict_facts *f, struct problem_list *p)
@@ -22,6 +23,20 @@ void verdict_rule_metadata_unconfirmed(const struct verdict_facts *f, struct pro
     problem_add_consequence(p, "No disk that is up has the snapshot of this metadata, which may "
                                "therefore be old");
     problem_add_remedy(p, "Bring the disks back. If they are lost, run:");
+    verdict_add_recover_command(f, p);
+}
+
+/* The user has chosen a backup, but nobody has chosen to lose what a returning disk has. */
+void verdict_rule_other_history(const struct verdict_facts *f, struct problem_list *p)
+{
+    const bool is_chosen = f->repair.hold_cause == HOLD_OLDER_BACKUP;
+
+    if (f->repair.hold_cause <= HOLD_PRECAUTION || p->state == VERDICT_DOWN)
+        return;
+    problem_begin(p, is_chosen ? VERDICT_OK : VERDICT_DEGRADED, "other_history",
+                  "The disks have changes that the library lacks");
+    problem_add_consequence(p, "Files may be missing; the deletion hold keeps them");
+    problem_add_remedy(p, "To add them to the library, run:");
     verdict_add_recover_command(f, p);
 }
 

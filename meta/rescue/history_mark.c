@@ -1,41 +1,40 @@
-/* history_mark: keeps the mark as an attribute of NS_INO_TAIL, which no client can reach. */
+/* history_mark: keeps the marks as attributes of NS_INO_TAIL, which no client can change. */
 #include "meta/rescue/history_mark.h"
 #include "common/base/assert.h"
-#include "common/base/codec.h"
 #include "meta/model/attr.h"
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
+#include "meta/rescue/rebuild.h"
 #include <endian.h>
 #include <errno.h>
 #include <string.h>
 
-#define MARK_NAME    "user.vstack.history"
-#define LINEAGE_NAME "user.vstack.lineage"
-
-static struct ns_key mark_key(void)
+static struct ns_key mark_key(const char *name)
 {
-    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, MARK_NAME, strlen(MARK_NAME));
+    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, name, strlen(name));
 }
 
-int history_mark_read(struct kv *ns, struct history_mark *ret)
+static int key_exists(struct kv *ns, struct ns_key key)
 {
-    const struct ns_key hold = ns_key(NS_T_BRAKE), key = mark_key();
     struct vs_buf value = { 0 };
-    int r = kv_get(ns, hold.b, hold.len, &value);
-    const bool has_hold = r == 0;
+    const int r = kv_get(ns, key.b, key.len, &value);
 
-    *ret = (struct history_mark){ 0 };
-    if (has_hold)
-        r = kv_get(ns, key.b, key.len, &value);
-    if (r == 0 && value.len >= 3 * sizeof(uint64_t)) {
-        struct vs_rd rd = vs_rd_init(value.data, value.len);
-
-        ret->complete_ns = (int64_t)vs_rd_u64(&rd);
-        ret->reported_ns = (int64_t)vs_rd_u64(&rd);
-        ret->backup_ns = (int64_t)vs_rd_u64(&rd);
-    }
     vs_buf_close(&value);
-    return r < 0 && r != -ENOENT ? r : has_hold;
+    if (r == -ENOENT)
+        return 0;
+    return r < 0 ? r : 1;
+}
+
+int history_has_hold(struct kv *ns)
+{
+    return key_exists(ns, ns_key(NS_T_BRAKE));
+}
+
+int history_may_lack_changes(struct kv *ns)
+{
+    const int r = history_has_hold(ns);
+
+    return r <= 0 ? r : key_exists(ns, mark_key(LEGACY_MARK_XATTR));
 }
 
 static int value_write(struct kv *ns, const struct ns_key *key, const void *value, size_t len)
@@ -69,32 +68,56 @@ static int fence_write(struct kv *ns, const struct fence_state *old, enum fence_
     return r;
 }
 
-/* A restore skips a block of ids, which the metadata does not know either. */
-static uint64_t known_seq_of_backup(const struct fence_state *restored)
+int history_mark_salvage(struct kv *ns, const struct salvage_mark *mark)
 {
-    struct fence_state backup = *restored;
-
-    VS_ASSERT(restored->next_seq > HISTORY_SESSIONS);
-    backup.next_seq -= HISTORY_SESSIONS;
-    return fence_limit(&backup);
-}
-
-int history_mark_write(struct kv *ns, const struct history_mark *mark)
-{
-    const uint64_t value[] = { htole64((uint64_t)mark->complete_ns),
-                               htole64((uint64_t)mark->reported_ns),
-                               htole64((uint64_t)mark->backup_ns) };
-    const struct ns_key key = mark_key();
+    const struct ns_key key = mark_key(SALVAGE_MARK_XATTR), legacy = mark_key(LEGACY_MARK_XATTR);
+    struct vs_buf record = { 0 };
     struct fence_state fence;
-    int r = value_write(ns, &key, value, sizeof(value));
+    int r = salvage_mark_encode(mark, &record);
 
     if (r == 0)
+        r = value_write(ns, &key, record.data, record.len);
+    vs_buf_close(&record);
+    if (r == 0)
+        r = meta_rebuild_drop(ns, &legacy);
+    if (r == 0)
         r = ns_read_fence(ns, &fence);
+    return r < 0 ? r : fence_write(ns, &fence, FENCE_SALVAGED, fence.next_seq);
+}
+
+/* Without runs, the backup has not recorded its latest ids, so a stored lineage is outdated. The
+ * mark has three times, by which version 1.1 takes the backup for older than every change. */
+static int legacy_mark_write(struct kv *ns)
+{
+    const uint64_t times[] = { htole64(1), 0, htole64(1) };
+    const struct ns_key key = mark_key(LEGACY_MARK_XATTR), owners = ns_key(NS_T_OWNER);
+    const int r = meta_rebuild_drop(ns, &owners);
+
+    return r < 0 ? r : value_write(ns, &key, times, sizeof(times));
+}
+
+int history_mark_restore(struct kv *ns)
+{
+    const struct ns_key key = ns_key(NS_T_STATE), legacy = mark_key(LEGACY_MARK_XATTR);
+    struct fence_state backup, restored;
+    struct ns_state state;
+    int r = ns_read_record(ns, &key, NULL, &state);
+
+    if (r == 0)
+        r = ns_read_fence(ns, &backup);
+    if (r == 0 && state.first_run == 0 && !fence_is_deferred(&backup))
+        r = legacy_mark_write(ns);
+    else if (r == 0 && history_has_hold(ns) == 0) /* The mark has ended with its hold. */
+        r = meta_rebuild_drop(ns, &legacy);
     if (r < 0)
         return r;
-    if (mark->backup_ns != 0)
-        return fence_write(ns, &fence, FENCE_RESTORED, known_seq_of_backup(&fence));
-    return fence_write(ns, &fence, FENCE_SALVAGED, fence.next_seq);
+    /* No counter can have advanced that far since the backup. */
+    state.next_ino += HISTORY_SESSIONS;
+    state.next_session += HISTORY_SESSIONS;
+    state.next_seq += HISTORY_SESSIONS;
+    restored = (struct fence_state){ .next_seq = state.next_seq };
+    r = ns_write_record(ns, &key, &state);
+    return r < 0 ? r : fence_write(ns, &restored, FENCE_RESTORED, fence_limit(&backup));
 }
 
 /* The salvage has already begun an unused block of sessions. The next one belongs to the next
@@ -123,33 +146,4 @@ int history_mark_salvaged(struct kv *ns)
         return r;
     VS_ASSERT(fence_is_deferred(&fence));
     return fence_write(ns, &fence, FENCE_SALVAGED, fence.known_seq);
-}
-
-static struct ns_key lineage_key(void)
-{
-    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, LINEAGE_NAME, strlen(LINEAGE_NAME));
-}
-
-int history_lineage_read(struct kv *ns, struct lineage *ret)
-{
-    const struct ns_key key = lineage_key();
-    struct vs_buf value = { 0 };
-    const int r = kv_get(ns, key.b, key.len, &value);
-
-    if (r < 0 || lineage_decode(value.data, value.len, ret) < 0)
-        ret->count = 0;
-    vs_buf_close(&value);
-    return r == -ENOENT ? 0 : r;
-}
-
-int history_lineage_write(struct kv *ns, const struct lineage *lineage)
-{
-    const struct ns_key key = lineage_key();
-    struct vs_buf record = { 0 };
-    int r = lineage_encode(lineage, &record);
-
-    if (r == 0)
-        r = value_write(ns, &key, record.data, record.len);
-    vs_buf_close(&record);
-    return r;
 }

@@ -7,12 +7,12 @@
 #include "common/base/rand.h"
 #include "meta/acceptor/codec.h"
 #include "meta/model/entry.h"
+#include "meta/model/format.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
 #include "meta/names/store.h"
 #include "meta/replica/history_gate.h"
-#include "meta/rescue/history_mark.h"
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
@@ -67,8 +67,7 @@ static void rebuild_remove(const struct meta_rebuild *b)
     (void)rmdir(b->part);
 }
 
-/* Return an incarnation far above that of any replica, which counts its starts. It is different
- * each time. */
+/* Return an incarnation that no earlier directory of this replica is likely to have had. */
 static uint32_t rebuild_incarnation(void)
 {
     uint32_t inc;
@@ -238,7 +237,9 @@ static int rebuild_journal(struct meta_rebuild *b, const struct ns_state *state)
 {
     struct acceptor_identity id = { .cluster = state->cluster, .pid = b->pid, .inc = b->inc };
     struct acceptor_journal journal = { .promised = rebuild_ballot, .first = state->slot };
-    struct ns_entry nothing = { .kind = NS_E_NOP };
+    /* Metadata with runs must begin the next one before its first change. */
+    const struct ns_entry nothing = { .kind = NS_E_NOP,
+                                      .rules = state->first_run != 0 ? FORMAT_RUNS - 1 : 0 };
     uint8_t key[ACCEPTOR_SLOT_KEY_BYTES];
     struct vs_buf entry = { 0 };
     int r = ns_entry_encode(&nothing, &entry);
@@ -270,18 +271,11 @@ static int rebuild_journal(struct meta_rebuild *b, const struct ns_state *state)
 
 /* Digest what tells two sources apart. The rest of the namespace follows from it, except for the
  * paths of nodes, which may depend on the machine. */
-static uint64_t rebuild_origin(const struct meta_rebuild *b, const struct ns_state *state,
-                               const struct history_mark *mark)
+static uint64_t rebuild_origin(const struct meta_rebuild *b, const struct ns_state *state)
 {
-    const uint64_t facts[] = { state->slot,
-                               state->next_ino,
-                               state->next_session,
-                               state->next_seq,
-                               state->files,
-                               state->logical_bytes,
-                               (uint64_t)mark->complete_ns,
-                               (uint64_t)mark->reported_ns,
-                               (uint64_t)mark->backup_ns };
+    const uint64_t facts[] = { state->slot,     state->next_ino, state->next_session,
+                               state->next_seq, state->files,    state->logical_bytes,
+                               state->run };
     uint64_t digest = b->registers_digest;
 
     for (unsigned i = 0; i < sizeof(facts) / sizeof(facts[0]); i++)
@@ -292,12 +286,8 @@ static uint64_t rebuild_origin(const struct meta_rebuild *b, const struct ns_sta
 static int rebuild_history(struct meta_rebuild *b, const struct ns_state *state)
 {
     struct history_id history = { .count = 1, .directories = { { .pid = b->pid } } };
-    struct history_mark mark;
-    int r = history_mark_read(b->ns, &mark);
 
-    if (r < 0)
-        return r;
-    history.origin = rebuild_origin(b, state, &mark);
+    history.origin = rebuild_origin(b, state);
     vs_rand_system(&history.directories[0].id, sizeof(history.directories[0].id));
     return history_file_save(b->part, &history);
 }

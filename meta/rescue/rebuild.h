@@ -6,8 +6,8 @@
  * collection (the brake, docs/CHUNKPAXOS.md, section 8), makes everything durable, and renames
  * DIR.part to DIR. Failure: DIR.part is removed, and there is no DIR.
  *
- * The proposer id is new, or it is that of a replica with an incarnation far above its earlier
- * ones, so that no earlier id or ballot is used again. Directories that are made from the same
+ * The proposer id is new, or it is that of a replica with a random incarnation,
+ * so that no earlier id or ballot is used again. Directories that are made from the same
  * source for all replicas of a cluster have the same registers, and the same origin of their
  * history (meta/replica/history_id.h). Threads: one at a time. */
 #ifndef VS_META_RESCUE_REBUILD_H

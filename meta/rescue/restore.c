@@ -212,30 +212,6 @@ static int snapshot_forget(struct kv *ns)
     return r;
 }
 
-static int history_begin(struct kv *ns, int64_t made_ns)
-{
-    struct ns_key key = ns_key(NS_T_STATE);
-    struct history_mark mark;
-    struct ns_state state;
-    int r = ns_read_record(ns, &key, NULL, &state);
-
-    if (r == 0)
-        r = history_mark_read(ns, &mark);
-    if (r < 0)
-        return r;
-    if (mark.complete_ns == 0 || mark.complete_ns > made_ns)
-        mark.complete_ns = made_ns;
-    mark.backup_ns = made_ns;
-    /* No counter can have advanced that far since the backup. */
-    state.next_ino += HISTORY_SESSIONS;
-    state.next_session += HISTORY_SESSIONS;
-    state.next_seq += HISTORY_SESSIONS;
-    r = ns_write_record(ns, &key, &state);
-    if (r == 0)
-        r = history_mark_write(ns, &mark);
-    return r < 0 ? r : snapshot_forget(ns);
-}
-
 static int restore_fill(struct restoring *w)
 {
     int r = dump_kv_in_begin(&w->names, w->rebuild->ns);
@@ -269,7 +245,9 @@ static int restore_make(struct restoring *w, const struct meta_restore_config *c
     w->rebuild = &rebuild;
     r = restore_fill(w);
     if (r == 0)
-        r = history_begin(rebuild.ns, w->ret->made_ns);
+        r = history_mark_restore(rebuild.ns);
+    if (r == 0)
+        r = snapshot_forget(rebuild.ns);
     if (r == 0 && config->id == 0)
         r = restore_nodes_find(rebuild.ns, config, why);
     if (r >= 0) {

@@ -124,7 +124,10 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         ns_apply_free(s->apply);
         meta_rebuild_close(&s->rebuild);
         vs_buf_close(&s->fallback.keys);
-        free(s->histories);
+        lineage_close(&s->history.lineage);
+        lineage_close(&s->known);
+        free(s->log.records);
+        free(s->log.spans.at);
         free(s->snapshots);
         salvage_stores_close(s);
     }

@@ -7,8 +7,8 @@
  * (ingest/put/segment_copy.h), so that every committed file is found, even if it is newer than
  * those entries.
  *
- * After a restore or an earlier salvage the stores have several such histories, which are merged
- * (salvage_history.c).
+ * After a restore, a rollback or an earlier salvage the stores have several such histories, which
+ * are merged (salvage_history.c).
  *
  * Happy path: all stores are listed by their indexes, and the lists of chunks tell what each
  * fragment is (salvage_infer.c); a full salvage reads every header instead. The namespace is read
@@ -47,6 +47,7 @@ enum salvage_base {
     SALVAGE_BASE_SNAPSHOT, /* a metadata snapshot on the nodes */
     SALVAGE_BASE_BACKUP,   /* config->base_backup */
     SALVAGE_BASE_META,     /* config->base_meta */
+    SALVAGE_BASE_PRESENT,  /* config->present */
 };
 
 struct salvage_config {
@@ -61,6 +62,9 @@ struct salvage_config {
     /* A backup file and an old metadata directory; each may be NULL, and neither is changed. If the
      * nodes have no complete snapshot, the newer one that can be read takes its place. */
     const char *base_backup, *base_meta;
+    /* A backup of the metadata that is in use, or NULL. The histories on the nodes are merged into
+     * it, so it loses nothing that their log lacks. */
+    const char *present;
     salvage_say_fn *say;
     /* May be NULL. Called by the thread of salvage_run(), at most four times per second. */
     void (*progress)(void *arg, const struct salvage_progress *p);

@@ -10,6 +10,7 @@
 #include "meta/kv/dump_kv.h"
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
+#include "meta/names/runs.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,7 +75,7 @@ static int base_read(struct salvage *s, const struct file_about *about, struct k
         r = -VS_ECORRUPT;
     if (r == 0 && kv != NULL)
         r = dump_kv_in_end(&b.kv);
-    if (r == 0) {
+    if (r == 0 && kv != NULL) {
         s->result->copy_slot = b.in.head.slot;
         s->result->copy_ns = b.in.head.made_ns;
     }
@@ -82,21 +83,6 @@ static int base_read(struct salvage *s, const struct file_about *about, struct k
     dump_in_close(&b.in);
     mf_head_close(&head);
     return r;
-}
-
-/* Return the newest copy whose session is below that number, or NULL. */
-static const struct salvage_note *base_next(const struct salvage *s, uint64_t below)
-{
-    const struct salvage_note *best = NULL;
-
-    for (size_t i = 0; s->history != NULL && i < s->history->snapshot_count; i++) {
-        const struct salvage_note *snapshot = s->history->snapshots[i];
-        const uint64_t session = snapshot->note.about.session;
-
-        if (session < below && (best == NULL || session > best->note.about.session))
-            best = snapshot;
-    }
-    return best;
 }
 
 /* Make an empty namespace by applying the first entry of a cluster. */
@@ -116,46 +102,65 @@ static int base_empty(struct salvage *s)
     return r < 0 ? r : answer.status;
 }
 
-/* Find the newest complete copy, or NULL. *ret_has_incomplete: there is a newer one. */
-static int base_find(struct salvage *s, const struct salvage_note **ret, bool *ret_has_incomplete)
+static int snapshot_has_fragments(struct salvage *s, const struct file_about *about)
 {
-    *ret_has_incomplete = false;
-    for (*ret = base_next(s, UINT64_MAX); *ret != NULL;
-         *ret = base_next(s, (*ret)->note.about.session)) {
-        const int r = base_read(s, &(*ret)->note.about, NULL);
+    struct mf_head head;
+    int r = mf_head_decode(about->head, about->head_len, &head);
 
-        if (r == 0 || r == -ENOMEM)
-            return r;
-        *ret_has_incomplete = true;
-    }
+    if (r < 0)
+        return r;
+    r = salvage_head_whole(s, &head);
+    mf_head_close(&head);
+    return r;
+}
+
+int salvage_base_check(struct salvage *s, struct salvage_snapshot *snapshot, bool reads_it)
+{
+    const struct file_about *about = &snapshot->note->note.about;
+    int r;
+
+    if (snapshot->is_checked)
+        return 0;
+    r = reads_it ? base_read(s, about, NULL) : snapshot_has_fragments(s, about);
+    if (r == -ENOMEM)
+        return r;
+    snapshot->is_checked = true;
+    snapshot->is_incomplete = r < 0;
     return 0;
+}
+
+int salvage_base_load_snapshot(struct salvage *s, struct salvage_snapshot *snapshot)
+{
+    const struct file_about *about = &snapshot->note->note.about;
+
+    VS_ASSERT(snapshot->is_checked && !snapshot->is_incomplete);
+    snapshot->is_loaded = true;
+    s->history.snapshot = snapshot;
+    s->history.block = salvage_block(about->session);
+    s->result->has_copy = true;
+    s->result->base = SALVAGE_BASE_SNAPSHOT;
+    return base_read(s, about, s->rebuild.ns);
 }
 
 int salvage_base_load(struct salvage *s)
 {
-    const struct salvage_note *snapshot;
-    bool has_incomplete;
-    int r = base_find(s, &snapshot, &has_incomplete);
+    int r = s->config->present != NULL ? salvage_present_load(s) : 0;
 
-    if (r == 0 && snapshot == NULL && !s->is_temporary)
-        r = salvage_fallback_load(s);
     if (r != 0)
         return r < 0 ? r : 0;
-    if (has_incomplete)
-        salvage_say(s, SALVAGE_LOST,
-                    "a metadata snapshot is incomplete on these nodes: small files, folders, "
-                    "renames and removals since any earlier one may be missing; give all available "
-                    "nodes");
-    if (snapshot != NULL) {
-        s->history->extent.snapshot = snapshot->id;
-        s->result->has_copy = true;
-        s->result->base = SALVAGE_BASE_SNAPSHOT;
-        return base_read(s, &snapshot->note.about, s->rebuild.ns);
+    for (size_t i = 0; i < s->snapshot_count; i++) {
+        r = salvage_base_check(s, &s->snapshots[i], true);
+        if (r < 0)
+            return r;
+        if (!s->snapshots[i].is_incomplete)
+            return salvage_base_load_snapshot(s, &s->snapshots[i]);
     }
-    if (!s->is_temporary)
-        salvage_say(s, SALVAGE_LOST,
-                    "no metadata snapshot is on these nodes: folders, small files, renames, "
-                    "attributes and settings are unknown; give all available nodes");
+    r = salvage_fallback_load(s);
+    if (r != 0)
+        return r < 0 ? r : 0;
+    salvage_say(s, SALVAGE_LOST,
+                "no metadata snapshot is on these nodes: folders, small files, renames, "
+                "attributes and settings are unknown; give all available nodes");
     return base_empty(s);
 }
 
@@ -198,10 +203,6 @@ static void state_raise(const struct salvage *s, struct ns_state *state)
                 state->next_session = at_least(state->next_session, f->header->session + 1);
             state->next_seq = at_least(state->next_seq, vs_id_seq(&f->key.chunk) + 1);
         }
-    for (size_t i = 0; !s->is_temporary && i < s->history_count; i++) {
-        state->next_ino = at_least(state->next_ino, s->histories[i].state.next_ino);
-        state->next_seq = at_least(state->next_seq, s->histories[i].state.next_seq);
-    }
     state->next_session += HISTORY_SESSIONS - state->next_session % HISTORY_SESSIONS + 1;
 }
 
@@ -218,7 +219,9 @@ static int base_prepare(struct salvage *s)
         s->base.slot = s->base.next_session = 0;
     salvage_fallback_report(s);
     state_raise(s, &state);
-    r = numbers_set(s, state.next_ino - 1);
+    r = ns_runs_end(s->rebuild.ns, &state);
+    if (r == 0)
+        r = numbers_set(s, state.next_ino - 1);
     return r < 0 ? r : ns_write_record(s->rebuild.ns, &key, &state);
 }
 
@@ -232,6 +235,40 @@ int salvage_applier_renew(struct salvage *s)
     ns_apply_free(s->apply);
     s->apply = apply;
     return 0;
+}
+
+int salvage_base_raise(struct salvage *s, const struct ns_state *other)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct ns_state state;
+    int r = ns_read_record(s->rebuild.ns, &key, NULL, &state);
+
+    if (r == 0 && other->next_ino > state.next_ino) { /* Their files can keep their numbers. */
+        const struct ns_key range = ns_key_u64(NS_T_NUMBERS, other->next_ino - 1);
+
+        r = ns_write_record(s->rebuild.ns, &range, &state.next_ino);
+        state.next_ino = other->next_ino;
+    }
+    if (r < 0)
+        return r;
+    state.next_seq = at_least(state.next_seq, other->next_seq);
+    r = ns_write_record(s->rebuild.ns, &key, &state);
+    return r < 0 ? r : salvage_applier_renew(s);
+}
+
+int salvage_base_stamp(struct salvage *s, uint64_t ino, struct stamp stamp)
+{
+    const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
+    struct ns_inode i;
+    int r;
+
+    if (s->history.state.first_run == 0) /* Older versions must be able to read the result. */
+        return 0;
+    r = ns_read_record(s->rebuild.ns, &key, NULL, &i);
+    if (r < 0)
+        return r;
+    i.stamp = stamp;
+    return salvage_write_check(s, ns_write_record(s->rebuild.ns, &key, &i));
 }
 
 int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret)

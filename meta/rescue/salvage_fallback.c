@@ -4,6 +4,7 @@
  * Happy path: both are read once to check them, and the newer one again to fill the namespace.
  * Failure: a source that is damaged, or of another library, is reported and not used. */
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/kv/dump_kv.h"
 #include "meta/names/read.h"
@@ -24,7 +25,16 @@ struct fallback_reading {
 
 static const char *source_path(const struct salvage *s, enum salvage_base source)
 {
+    if (source == SALVAGE_BASE_PRESENT)
+        return s->config->present;
     return source == SALVAGE_BASE_BACKUP ? s->config->base_backup : s->config->base_meta;
+}
+
+static int64_t time_ns(struct ns_time t)
+{
+    const int64_t limit = INT64_MAX / VS_NS_PER_S - 1;
+
+    return t.s < 0 || t.s > limit ? 0 : t.s * VS_NS_PER_S + t.ns;
 }
 
 static int pair_note(struct salvage_fallback *found, const uint8_t *key, size_t key_len,
@@ -32,16 +42,19 @@ static int pair_note(struct salvage_fallback *found, const uint8_t *key, size_t 
 {
     const struct ns_key slots =
         ns_key_named(NS_T_XATTR, NS_INO_ROOT, NS_KEYS_XATTR, strlen(NS_KEYS_XATTR));
+    const struct ns_key fence = fence_state_key();
     struct ns_inode i;
 
+    if (key_len == fence.len && memcmp(key, fence.b, key_len) == 0)
+        return fence_state_decode(value, value_len, &found->fence);
     if (key_len == 1 && key[0] == NS_T_STATE)
         return ns_record_decode(NS_T_STATE, value, value_len, &found->state);
     if (key_len == slots.len && memcmp(key, slots.b, key_len) == 0)
         return vs_buf_append(&found->keys, value, value_len, KEY_SLOTS_TEXT_MAX);
     if (key_len > 0 && key[0] == NS_T_INODE &&
         ns_record_decode(NS_T_INODE, value, value_len, &i) == 0 &&
-        salvage_time_ns(i.attr.ctime) > found->made_ns)
-        found->made_ns = salvage_time_ns(i.attr.ctime);
+        time_ns(i.attr.ctime) > found->made_ns)
+        found->made_ns = time_ns(i.attr.ctime);
     return 0;
 }
 
@@ -105,7 +118,7 @@ static int source_read(struct fallback_reading *f, enum salvage_base source)
 {
     const char *path = source_path(f->s, source);
 
-    return source == SALVAGE_BASE_BACKUP ? backup_read(f, path) : directory_read(f, path);
+    return source == SALVAGE_BASE_META ? directory_read(f, path) : backup_read(f, path);
 }
 
 /* Slots are comparable only within a history, whose sessions are above those of earlier ones. */
@@ -142,6 +155,8 @@ int salvage_fallback_choose(struct salvage *s)
     if (s->has_chosen_fallback)
         return 0;
     s->has_chosen_fallback = true;
+    if (s->config->present != NULL)
+        return source_consider(s, SALVAGE_BASE_PRESENT);
     r = source_consider(s, SALVAGE_BASE_BACKUP);
     return r < 0 ? r : source_consider(s, SALVAGE_BASE_META);
 }
@@ -159,14 +174,11 @@ static int rejection_clear(struct salvage *s)
     return meta_rebuild_drop(s->rebuild.ns, &key);
 }
 
-int salvage_fallback_load(struct salvage *s)
+static int source_load(struct salvage *s)
 {
     struct fallback_reading f = { .s = s };
-    int r = salvage_fallback_choose(s);
+    int r = dump_kv_in_begin(&f.out, s->rebuild.ns);
 
-    if (r < 0 || s->fallback.source == SALVAGE_BASE_NONE)
-        return r;
-    r = dump_kv_in_begin(&f.out, s->rebuild.ns);
     if (r == 0)
         r = source_read(&f, s->fallback.source);
     if (r == 0)
@@ -180,6 +192,36 @@ int salvage_fallback_load(struct salvage *s)
     s->result->has_copy = true;
     s->result->copy_slot = s->fallback.state.slot;
     s->result->copy_ns = s->fallback.made_ns;
+    s->history.block = salvage_block(s->fallback.state.next_session);
+    return 0;
+}
+
+int salvage_present_load(struct salvage *s)
+{
+    int r = salvage_fallback_choose(s);
+
+    if (r < 0)
+        return r;
+    if (s->fallback.source != SALVAGE_BASE_PRESENT)
+        return salvage_fail(s, -VS_ECORRUPT,
+                            "the present metadata cannot be read; nothing was changed");
+    s->fallback.fence.next_seq = s->fallback.state.next_seq;
+    if (fence_is_deferred(&s->fallback.fence))
+        return 0;
+    r = source_load(s);
+    return r < 0 ? r : 1;
+}
+
+int salvage_fallback_load(struct salvage *s)
+{
+    int r = salvage_fallback_choose(s);
+
+    if (r < 0 || s->fallback.source == SALVAGE_BASE_NONE)
+        return r;
+    r = source_load(s);
+    if (r < 0)
+        return r;
+    s->fallback.is_loaded = true;
     salvage_say(s, SALVAGE_INFO, "these nodes have no complete metadata snapshot, so %s is used",
                 source_path(s, s->fallback.source));
     return 1;
@@ -204,7 +246,7 @@ void salvage_fallback_report(struct salvage *s)
 {
     const enum salvage_base base = s->result->base;
 
-    if (base != SALVAGE_BASE_BACKUP && base != SALVAGE_BASE_META)
+    if (!s->fallback.is_loaded || s->is_temporary)
         return;
     /* The rejection has used slots of the journal, so the log's entries in those were skipped. */
     if (s->fallback.was_rejected || has_later_writes(s, &s->base))

@@ -7,7 +7,8 @@
  * `salvaged`; if its name is taken, it gets a number; if renames are lost, a temporary name becomes
  * an ordinary one. A file that was committed before the copy, but is not in it, was usually
  * removed. But if it is complete and was not released, the copy was made after a restore from a
- * backup without this file, so it is added, too. */
+ * backup without this file, so it is added, too. A commit that the lineage does not know may be of
+ * a history that has given the same inode number to another file; it then gets a new one. */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
@@ -33,14 +34,16 @@ struct merge {
     struct ns_new_content content;
     struct vs_id *released;
     bool may_lack_rename; /* changes of the namespace are lost */
+    bool is_other_file;   /* than the inode with its number */
+    uint64_t ino;         /* that has got the content */
 };
 
 /* ---- order and state of the commits ---- */
 
 static int about_cmp(const void *a, const void *b)
 {
-    const struct file_about *x = *(const struct file_about *const *)a;
-    const struct file_about *y = *(const struct file_about *const *)b;
+    const struct file_about *x = &(*(const struct salvage_note *const *)a)->note.about;
+    const struct file_about *y = &(*(const struct salvage_note *const *)b)->note.about;
 
     if (x->ino != y->ino)
         return x->ino < y->ino ? -1 : 1;
@@ -284,7 +287,7 @@ static int merge_create(struct merge *m)
     char name[NS_NAME_BYTES_MAX + 1], numbered[NS_NAME_BYTES_MAX];
     const size_t len = name_choose(m, name);
     struct ns_entry e = { .kind = NS_E_CREATE,
-                          .ino = a->ino,
+                          .ino = m->is_other_file ? 0 : a->ino,
                           .name = name,
                           .name_len = len,
                           .now = a->mtime,
@@ -294,15 +297,17 @@ static int merge_create(struct merge *m)
                                     .gid = a->gid,
                                     .mtime = a->mtime },
                           .content = m->content };
+    struct ns_answer answer = { 0 };
     int r = merge_parent(m, &e.parent);
 
     if (r == 0)
-        r = salvage_apply(m->s, &e, NULL);
+        r = salvage_apply(m->s, &e, &answer);
     for (unsigned number = 2; r == -EEXIST && number < NS_NAME_NUMBER_MAX; number++) {
         e.name_len = ns_name_numbered(name, len, number, numbered);
         e.name = numbered;
-        r = salvage_apply(m->s, &e, NULL);
+        r = salvage_apply(m->s, &e, &answer);
     }
+    m->ino = answer.attr.ino;
     if (r == 0)
         say_new_path(m, &e, e.name == numbered);
     return r;
@@ -318,18 +323,45 @@ static int merge_swap(struct merge *m, const struct meta_req *now)
     int r = now->attr.content == NS_CONTENT_CHUNKS ? merge_release(m, &now->bytes) : 0;
 
     e.content = m->content;
+    m->ino = e.ino;
     return r < 0 ? r : salvage_apply(m->s, &e, NULL);
 }
 
-/* Give the file the change time at which the log ends, by which histories are compared. */
-static int merge_stamp(struct merge *m)
+static bool shares_chunks(const struct merge *m, const struct vs_buf *content)
 {
-    struct ns_entry e = { .kind = NS_E_SETATTR,
-                          .ino = m->about->ino,
-                          .set = NS_SET_MTIME,
-                          .attr = { .mtime = m->about->mtime } };
+    VS_AUTO_FREE struct mf_chunk *chunks = NULL;
+    struct mf_head head;
+    size_t count = 0;
+    bool shares = false;
 
-    return salvage_apply(m->s, &e, NULL);
+    if (mf_head_decode(content->data, content->len, &head) < 0)
+        return false;
+    if (salvage_head_chunks(m->s, &head, &chunks, &count) < 0)
+        count = 0;
+    mf_head_close(&head);
+    if (count > 0)
+        qsort(chunks, count, sizeof(*chunks), chunk_cmp);
+    for (size_t i = 0; count > 0 && !shares && i < m->count; i++)
+        shares = !vs_id_is_zero(&m->chunks[i].id) &&
+                 bsearch(&m->chunks[i], chunks, count, sizeof(*chunks), chunk_cmp) != NULL;
+    return shares;
+}
+
+/* Return whether an unknown commit is a later version of the inode that has its number. */
+static bool continues_inode(const struct merge *m, const struct meta_req *now)
+{
+    const struct file_about *a = m->about;
+    struct meta_req named = {
+        .op = META_LOOKUP, .ino = a->parent, .name = a->name, .name_len = a->name_len
+    };
+
+    if (now->attr.content == NS_CONTENT_CHUNKS && shares_chunks(m, &now->bytes))
+        return true;
+    if (!S_ISREG(now->attr.mode) || a->base_version < now->attr.version)
+        return false;
+    if (a->parent == 0 || a->name_len == 0)
+        return true;
+    return ns_read(m->s->rebuild.ns, &named) == 0 && named.attr.ino == a->ino;
 }
 
 /* Report an incomplete commit, unless there is no fragment of the file at all: then it was
@@ -364,82 +396,153 @@ static void say_refused(struct salvage *s, const struct file_about *about, int r
                     (int)about->name_len, about->name, vs_err_text(r));
 }
 
-/* Add one file. 1: done; 0: the commit is incomplete or not needed. */
-static int merge_one(struct salvage *s, const struct file_about *about, bool is_stray,
-                     bool may_lack_rename)
+/* How one commit relates to the namespace. */
+struct commit {
+    const struct salvage_note *note;
+    bool is_newer;   /* by its session */
+    bool is_open;    /* its session */
+    bool is_unknown; /* to a lineage that has runs */
+    bool has_inode;
+    struct meta_req now; /* the inode with its number, and the content */
+};
+
+static int commit_add(struct merge *m, const struct commit *c)
 {
-    struct merge m = { .s = s, .about = about, .may_lack_rename = may_lack_rename };
-    struct meta_req now = { .op = META_CONTENT, .ino = about->ino };
-    bool open, newer;
-    int r = is_newer(s, about->session, &open), known;
+    struct salvage *s = m->s;
+    const bool may_be_in_use = !c->is_newer || (s->has_merged && !s->is_temporary);
+    int r = merge_open(m);
 
     if (r < 0)
         return r;
-    newer = r > 0;
-    known = ns_read(s->rebuild.ns, &now);
-    if (!newer && (known == 0 || is_released(s, about))) {
-        vs_buf_close(&now.bytes);
-        return 0;
-    }
-    r = merge_open(&m);
-    if (r == 0 && (!newer || (is_stray && s->history_count > 1)) && is_in_use(s, about))
-        r = -EEXIST;
-    if (r == 0 && open)
-        m.content.session = about->session;
-    if (r == 0 && (known == 0 || about->ino == NS_INO_COPY))
-        r = known == 0 && now.attr.nlink == 0 ? -ESTALE : merge_swap(&m, &now);
-    else if (r == 0)
-        r = merge_create(&m);
-    if (r == 0 && s->result->has_copy)
-        r = merge_stamp(&m);
-    merge_close(&m);
-    vs_buf_close(&now.bytes);
-    if (newer && (r == -ENOENT || r == -VS_ECORRUPT))
-        say_broken(s, about, known == 0);
-    if (!newer && r == 0)
+    if (may_be_in_use && is_in_use(s, m->about))
+        return -EEXIST;
+    m->is_other_file = c->has_inode && c->is_unknown && !continues_inode(m, &c->now);
+    if (c->is_open && !m->is_other_file)
+        m->content.session = m->about->session;
+    if (m->is_other_file || (!c->has_inode && m->about->ino != NS_INO_COPY))
+        r = merge_create(m);
+    else if (c->has_inode && c->now.attr.nlink == 0)
+        r = -ESTALE;
+    else
+        r = merge_swap(m, &c->now);
+    if (r < 0 || m->about->ino == NS_INO_COPY)
+        return r;
+    return salvage_base_stamp(s, m->ino, STAMP_UNLOGGED);
+}
+
+static void commit_report(struct salvage *s, const struct commit *c, int r)
+{
+    const struct file_about *about = &c->note->note.about;
+    const bool is_of_fork = c->is_unknown && salvage_block(about->session) == s->history.block;
+    const bool is_expected = c->is_newer || is_of_fork;
+
+    if (is_expected && (r == -ENOENT || r == -VS_ECORRUPT))
+        say_broken(s, about, c->has_inode);
+    if (is_expected && r < 0 && !salvage_is_fatal(r))
+        say_refused(s, about, r);
+    if (!c->is_newer && r == 0)
         salvage_say(s, SALVAGE_CHANGED,
                     "%.*s: not in the metadata snapshot, but complete; recovered",
                     (int)about->name_len, about->name);
     if (r == 0 && about->ino != NS_INO_COPY)
         s->result->newer++;
-    if (salvage_is_fatal(r))
-        return r;
-    if (newer && r < 0)
-        say_refused(s, about, r);
-    return r == 0;
 }
 
-int salvage_files_merge(struct salvage *s, bool takes_strays)
+/* Add one file. 1: no earlier commit of it is needed; 0: this one is incomplete or not used. */
+static int merge_one(struct salvage *s, const struct salvage_note *note,
+                     const struct lineage *lineage, bool has_lost_names)
 {
-    VS_AUTO_FREE const struct file_about **all = calloc(s->note_count + 1, sizeof(*all));
-    /* The losses so far are those of the snapshot and the log. A stray has neither. */
-    const bool may_lack_renames = takes_strays || s->result->lost > 0;
+    const struct file_about *about = &note->note.about;
+    const bool has_runs = s->history.state.first_run != 0;
+    struct merge m = { .s = s,
+                       .about = about,
+                       .may_lack_rename =
+                           has_lost_names || salvage_block(about->session) != s->history.block };
+    struct commit c = { .note = note,
+                        .is_unknown = has_runs && about->ino != NS_INO_COPY &&
+                                      !lineage_knows_id(lineage, &note->id),
+                        .now = { .op = META_CONTENT, .ino = about->ino } };
+    int r = is_newer(s, about->session, &c.is_open);
+
+    if (r < 0)
+        return r;
+    c.is_newer = r > 0;
+    c.has_inode = ns_read(s->rebuild.ns, &c.now) == 0;
+    if (!c.is_newer && ((c.has_inode && !c.is_unknown) || is_released(s, about))) {
+        vs_buf_close(&c.now.bytes);
+        return !c.is_unknown && c.has_inode;
+    }
+    r = commit_add(&m, &c);
+    merge_close(&m);
+    vs_buf_close(&c.now.bytes);
+    commit_report(s, &c, r);
+    if (salvage_is_fatal(r))
+        return r;
+    return r == 0 || (r == -EEXIST && c.is_unknown);
+}
+
+typedef bool note_filter_fn(const struct salvage *s, const struct salvage_note *n);
+
+static int commits_add(struct salvage *s, note_filter_fn *is_wanted, const struct lineage *lineage)
+{
+    VS_AUTO_FREE const struct salvage_note **all = calloc(s->note_count + 1, sizeof(*all));
+    /* The losses so far are those of the snapshot and the log. */
+    const bool has_lost_names = s->result->lost > 0;
     size_t count = 0;
     int r = 0;
 
     if (all == NULL)
         return -ENOMEM;
-    for (size_t i = 0; i < s->note_count; i++) {
-        const struct salvage_note *n = &s->notes[i];
-
-        if (n->note.has_about &&
-            (takes_strays ? salvage_note_is_stray(s, n)
-                          : salvage_history_has(s, n->note.about.session, &n->id, 0)))
-            all[count++] = &n->note.about;
+    for (struct salvage_note *n = s->notes; n < s->notes + s->note_count; n++) {
+        if (!n->note.has_about || !is_wanted(s, n))
+            continue;
+        n->is_claimed = true;
+        all[count++] = n;
     }
     if (count > 0)
         qsort(all, count, sizeof(*all), about_cmp);
     for (size_t i = 0; r >= 0 && i < count;) {
-        uint64_t ino = all[i]->ino;
+        const uint64_t ino = all[i]->note.about.ino;
 
         salvage_progress(s, "adding newer files", i, count);
-        r = merge_one(s, all[i++], takes_strays, may_lack_renames);
         /* Older commits are tried as long as none was complete. */
-        while (i < count && all[i]->ino == ino) {
+        for (r = 0; i < count && all[i]->note.about.ino == ino; i++)
             if (r == 0)
-                r = merge_one(s, all[i], takes_strays, may_lack_renames);
-            i++;
-        }
+                r = merge_one(s, all[i], lineage, has_lost_names);
     }
     return r < 0 ? r : 0;
+}
+
+static bool is_own_commit(const struct salvage *s, const struct salvage_note *n)
+{
+    const struct salvage_history *h = &s->history;
+
+    if (!s->result->has_copy || salvage_block(n->note.about.session) != h->block)
+        return false;
+    if (h->state.first_run == 0 || (h->snapshot != NULL && n == h->snapshot->note))
+        return true;
+    return lineage_knows_id(&h->lineage, &n->id);
+}
+
+int salvage_files_add_own(struct salvage *s)
+{
+    return commits_add(s, is_own_commit, &s->history.lineage);
+}
+
+void salvage_files_claim_known(struct salvage *s, uint64_t block)
+{
+    for (struct salvage_note *n = s->notes; n < s->notes + s->note_count; n++)
+        if (n->note.has_about && salvage_block(n->note.about.session) == block)
+            n->is_claimed |= lineage_knows_id(&s->known, &n->id);
+}
+
+static bool is_unclaimed_commit(const struct salvage *s, const struct salvage_note *n)
+{
+    (void)s;
+    return !n->is_claimed && n->note.about.ino != NS_INO_COPY;
+}
+
+int salvage_files_add_others(struct salvage *s)
+{
+    return commits_add(s, is_unclaimed_commit, &s->known);
 }

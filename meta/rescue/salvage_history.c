@@ -1,214 +1,185 @@
 /* Finds the histories of the library on the nodes, and combines them.
  *
- * A restore or a salvage begins a new history with its own snapshots and log. The deletion hold
- * keeps those of the earlier histories, which may have changes that the newest one lacks.
+ * A history is a snapshot with one path through its log. A restore, a salvage or a rollback begins
+ * another one. docs/internals/HISTORIES.md explains the design.
  *
- * Happy path: there is one history, which is loaded. Of several, each is first loaded into a
- * temporary directory. Of those that are no ancestor of another (meta/rescue/lineage.h), the one
- * with the latest change of a file becomes the result, and the changes of the others are merged
- * into it (salvage_merge.c). Failure: what is missing of any history is
- * reported, and the mark of the result (meta/rescue/history_mark.h) lets a later salvage add it. */
+ * Happy path: the result begins as the history of the newest snapshot, or as the present metadata.
+ * If that history has changed no file since it left an older one, the older one takes its place.
+ * Each history with a change that its lineage lacks is loaded into a temporary directory, and
+ * merged (salvage_merge.c). Failure: what is missing of any history is reported. The lineage of the
+ * result lacks it, so a later salvage with more nodes adds it. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/crc.h"
 #include "common/base/err.h"
 #include "meta/model/trash_op.h"
 #include "meta/names/read.h"
+#include "meta/names/runs.h"
 #include "meta/rescue/salvage_impl.h"
 #include <stdio.h>
 #include <string.h>
 
-/* A replica counts its starts in its incarnation, and a rebuild chooses a random one. */
-#define STARTS_MAX        4096
-/* `complete_ns` of metadata that was salvaged without a snapshot */
-#define COMPLETE_NEVER_NS 1
+#define MESSAGES_BYTES_MAX (64u << 20)
 
-static int64_t max_ns(int64_t a, int64_t b)
+/* ---- the snapshots ---- */
+
+static uint64_t block_of(const struct salvage_snapshot *snapshot)
 {
-    return a > b ? a : b;
-}
-
-static int64_t min_ns(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-int64_t salvage_time_ns(struct ns_time t)
-{
-    const int64_t limit = INT64_MAX / VS_NS_PER_S - 1;
-
-    return max_ns(-limit, min_ns(t.s, limit)) * VS_NS_PER_S + t.ns;
-}
-
-/* ---- finding the histories ---- */
-
-static uint64_t block_of(uint64_t session)
-{
-    return session / HISTORY_SESSIONS;
-}
-
-/* Say whether two ids were reserved by the same metadata directory. */
-static bool is_same_origin(const struct vs_id *a, const struct vs_id *b)
-{
-    return vs_id_pid(a) == vs_id_pid(b) &&
-           llabs((long long)vs_id_inc(a) - vs_id_inc(b)) < STARTS_MAX;
-}
-
-static int snapshot_cmp(const void *a, const void *b)
-{
-    const struct file_about *x = &(*(const struct salvage_note *const *)a)->note.about;
-    const struct file_about *y = &(*(const struct salvage_note *const *)b)->note.about;
-    const int64_t x_ns = salvage_time_ns(x->mtime), y_ns = salvage_time_ns(y->mtime);
-
-    if (block_of(x->session) == block_of(y->session) && x_ns != y_ns)
-        return x_ns < y_ns ? -1 : 1;
-    return x->session < y->session ? -1 : x->session > y->session;
+    return salvage_block(snapshot->note->note.about.session);
 }
 
 static int newest_first(const void *a, const void *b)
 {
-    const struct salvage_history *x = a, *y = b;
+    const struct vs_id *x = &((const struct salvage_snapshot *)a)->note->id;
+    const struct vs_id *y = &((const struct salvage_snapshot *)b)->note->id;
 
-    if (x->last_ns != y->last_ns)
-        return x->last_ns > y->last_ns ? -1 : 1;
-    return x->snapshots > y->snapshots ? -1 : x->snapshots < y->snapshots;
+    if (vs_id_seq(x) != vs_id_seq(y))
+        return vs_id_seq(x) > vs_id_seq(y) ? -1 : 1;
+    return vs_id_cmp(x, y);
 }
 
-/* Two restores of one backup use the same sessions. The first snapshot of each has no
- * predecessor. */
-static void snapshot_assign(struct salvage *s, const struct salvage_note **at)
+static int snapshots_find(struct salvage *s)
 {
-    const struct file_about *about = &(*at)->note.about;
-    const int64_t ns = salvage_time_ns(about->mtime);
-    struct salvage_history *h = s->history_count > 0 ? &s->histories[s->history_count - 1] : NULL;
-    const bool has_block = h != NULL && h->block == block_of(about->session);
-
-    if (!has_block ||
-        (h->block > 0 && about->base_version == 0 && !is_same_origin(&at[-1]->id, &(*at)->id))) {
-        if (has_block)
-            h->until_ns = ns;
-        h = &s->histories[s->history_count++];
-        *h = (struct salvage_history){ .block = block_of(about->session),
-                                       .snapshots = at,
-                                       .from_ns = has_block ? ns : INT64_MIN,
-                                       .until_ns = INT64_MAX };
-    }
-    h->snapshot_count++;
-    h->last_ns = ns;
-}
-
-static int histories_find(struct salvage *s)
-{
-    size_t count = 0;
-
     s->snapshots = calloc(s->note_count + 1, sizeof(*s->snapshots));
     if (s->snapshots == NULL)
         return -ENOMEM;
     for (size_t i = 0; i < s->note_count; i++)
         if (s->notes[i].note.has_about && s->notes[i].note.about.ino == NS_INO_COPY)
-            s->snapshots[count++] = &s->notes[i];
-    s->histories = calloc(count + 1, sizeof(*s->histories));
-    if (s->histories == NULL)
-        return -ENOMEM;
-    qsort(s->snapshots, count, sizeof(*s->snapshots), snapshot_cmp);
-    for (size_t i = 0; i < count; i++)
-        snapshot_assign(s, &s->snapshots[i]);
-    qsort(s->histories, s->history_count, sizeof(*s->histories), newest_first);
+            s->snapshots[s->snapshot_count++].note = &s->notes[i];
+    qsort(s->snapshots, s->snapshot_count, sizeof(*s->snapshots), newest_first);
     return 0;
 }
 
-static bool has_origin(const struct salvage_history *h, const struct vs_id *id)
+bool salvage_block_has_twins(const struct salvage *s, uint64_t block)
 {
-    for (size_t i = 0; i < h->snapshot_count; i++)
-        if (is_same_origin(&h->snapshots[i]->id, id))
+    unsigned firsts = 0;
+
+    for (size_t i = 0; block > 0 && i < s->snapshot_count; i++)
+        firsts += block_of(&s->snapshots[i]) == block &&
+                  s->snapshots[i].note->note.about.base_version == 0;
+    return firsts > 1;
+}
+
+bool salvage_block_is_given_up(const struct salvage *s, uint64_t block)
+{
+    return block < s->history.block && !s->history.has_hold;
+}
+
+static bool block_is_loaded(const struct salvage *s, uint64_t block)
+{
+    for (size_t i = 0; i < s->snapshot_count; i++)
+        if (s->snapshots[i].is_loaded && block_of(&s->snapshots[i]) == block)
             return true;
-    return false;
+    return block == s->history.block;
 }
 
-bool salvage_history_has(const struct salvage *s, uint64_t session, const struct vs_id *id,
-                         int64_t time_ns)
+/* Return whether the result descends from this snapshot. Ids from before the first run are known by
+ * their number alone, which proves that only within one history. An incomplete salvage knows the
+ * ids below those of the files that it has found. */
+static bool snapshot_is_known(const struct salvage *s, const struct salvage_snapshot *snapshot)
 {
-    const struct salvage_history *h = s->history;
+    const struct vs_id *id = &snapshot->note->id;
+    const uint64_t block = block_of(snapshot);
 
-    if (h == NULL || h->block != block_of(session))
-        return h == NULL;
-    if ((h->from_ns == INT64_MIN && h->until_ns == INT64_MAX) || has_origin(h, id))
-        return true;
-    for (size_t i = 0; i < s->history_count; i++)
-        if (s->histories[i].block == h->block && has_origin(&s->histories[i], id))
-            return false;
-    return time_ns == 0 || (time_ns >= h->from_ns && time_ns < h->until_ns);
-}
-
-bool salvage_note_is_stray(const struct salvage *s, const struct salvage_note *n)
-{
-    const uint64_t session = n->note.about.session;
-
-    if (salvage_history_has(s, session, &n->id, 0))
+    if (s->history.mark.is_incomplete && vs_id_seq(id) < s->history.mark.examined_seq)
         return false;
-    for (size_t i = 0; i < s->history_count; i++)
-        if (s->histories[i].block == block_of(session) && s->histories[i].has_snapshot)
-            return false;
-    return n->note.about.ino != NS_INO_COPY;
+    if (vs_id_seq(id) >= s->known.legacy_seq)
+        return lineage_knows_id(&s->known, id);
+    return block_is_loaded(s, block) && !salvage_block_has_twins(s, block);
+}
+
+static void incomplete_snapshots_report(struct salvage *s)
+{
+    for (const struct salvage_snapshot *x = s->snapshots; x < s->snapshots + s->snapshot_count;
+         x++) {
+        if (!x->is_incomplete || snapshot_is_known(s, x))
+            continue;
+        if (salvage_block_is_given_up(s, block_of(x)))
+            continue;
+        salvage_say(s, SALVAGE_LOST,
+                    "a metadata snapshot is incomplete on these nodes: small files, folders, "
+                    "renames and removals since any earlier one may be missing; give all available "
+                    "nodes");
+        return;
+    }
 }
 
 /* ---- loading one history ---- */
 
-static int history_load(struct salvage *s)
+/* A history without runs counts as one run, which is named after its snapshot. */
+static struct stamp legacy_root(const struct salvage_history *h)
 {
-    int r = salvage_base_load(s);
+    const uint64_t numbers[] = { h->state.slot, h->state.next_seq };
+    uint64_t digest = vs_crc64(0, numbers, sizeof(numbers));
+
+    if (h->snapshot != NULL)
+        digest = vs_crc64(0, h->snapshot->note->id.b, VS_ID_BYTES);
+    return (struct stamp){ lineage_run_id(digest), h->state.slot };
+}
+
+/* Note what is known of the history at the end of its log. */
+static int history_describe(struct salvage *s)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct salvage_history *h = &s->history;
+    int r = history_has_hold(s->rebuild.ns);
+
+    h->has_hold = r > 0;
+    if (r >= 0)
+        r = ns_read_record(s->rebuild.ns, &key, NULL, &h->state);
+    if (r == 0)
+        r = ns_runs_read_mark(s->rebuild.ns, &h->mark);
+    if (r == 0)
+        r = ns_runs_read(s->rebuild.ns, &h->lineage);
+    if (r < 0 || !s->result->has_copy)
+        return r;
+    h->root = h->state.first_run != 0 ? (struct stamp){ h->state.first_run, 0 } : legacy_root(h);
+    return lineage_add_run(&h->lineage, h->root);
+}
+
+/* The namespace has the snapshot. */
+static int history_complete(struct salvage *s)
+{
+    int r = salvage_tail_apply(s);
 
     if (r == 0)
-        r = salvage_tail_apply(s);
+        r = history_describe(s);
     if (r == 0)
         r = salvage_base_ready(s);
-    if (r == 0)
-        r = salvage_files_merge(s, false);
-    if (r < 0 || s->history == NULL)
-        return r;
-    s->history->extent.slot = s->result->tail_slot;
-    s->history->extent.commits = s->result->newer;
-    return history_lineage_read(s->rebuild.ns, &s->history->lineage);
+    return r < 0 ? r : salvage_files_add_own(s);
 }
 
-static int latest_change_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                              size_t value_len)
-{
-    struct salvage_history *h = arg;
-    struct ns_inode i;
-    int r = ns_record_decode(NS_T_INODE, value, value_len, &i);
-
-    (void)key;
-    (void)key_len;
-    /* The mount itself changes attributes of the root, but not its names. */
-    if (r == 0 && (i.attr.ino >= NS_INO_FIRST || i.attr.ino == NS_INO_ROOT))
-        h->changed_ns =
-            max_ns(h->changed_ns,
-                   salvage_time_ns(i.attr.ino == NS_INO_ROOT ? i.attr.mtime : i.attr.ctime));
-    return 0;
-}
-
-/* Note what is known about the history that `s` has loaded. */
-static int history_describe(const struct salvage *s, struct salvage_history *h)
-{
-    const struct ns_key inodes = ns_key(NS_T_INODE), key = ns_key(NS_T_STATE);
-    const int r = history_mark_read(s->rebuild.ns, &h->mark);
-
-    h->has_snapshot = s->result->has_copy;
-    h->has_hold = r > 0;
-    h->has_losses = s->result->lost > 0 || s->has_incomplete_commit;
-    h->has_commits = s->result->newer > 0;
-    h->as_of_ns = h->has_snapshot ? s->result->as_of_ns : h->last_ns;
-    if (r < 0 || ns_read_record(s->rebuild.ns, &key, NULL, &h->state) < 0)
-        return r < 0 ? r : -VS_ECORRUPT;
-    return s->is_temporary ? ns_read_prefix(s->rebuild.ns, &inodes, latest_change_item, h) : 0;
-}
-
-/* A second salvage that borrows the nodes and notes of the first. */
+/* A second salvage that borrows the nodes, notes and log of the first. */
 struct temporary {
     struct salvage s;
     struct salvage_config config;
     struct salvage_result result;
+    struct vs_buf messages; /* each is an enum salvage_word in one byte, and a text with its NUL */
 };
+
+static void temporary_say(void *arg, enum salvage_word word, const char *text)
+{
+    struct temporary *t = arg;
+    struct vs_buf message = { 0 };
+    const uint8_t kind = (uint8_t)word;
+
+    /* Without memory, the loss is still counted. */
+    if (vs_buf_append(&message, &kind, 1, MESSAGES_BYTES_MAX) == 0 &&
+        vs_buf_append(&message, text, strlen(text) + 1, MESSAGES_BYTES_MAX) == 0)
+        (void)vs_buf_append(&t->messages, message.data, message.len, MESSAGES_BYTES_MAX);
+    vs_buf_close(&message);
+}
+
+static void temporary_report(struct salvage *s, const struct temporary *t)
+{
+    s->result->lost += t->result.lost;
+    for (size_t at = 0; s->config->say != NULL && at < t->messages.len;) {
+        const char *text = (const char *)t->messages.data + at + 1;
+
+        s->config->say(s->config->arg, (enum salvage_word)t->messages.data[at], text);
+        at += 1 + strlen(text) + 1;
+    }
+}
 
 static void temporary_free(struct temporary *t)
 {
@@ -216,11 +187,13 @@ static void temporary_free(struct temporary *t)
         return;
     ns_apply_free(t->s.apply);
     meta_rebuild_close(&t->s.rebuild);
+    lineage_close(&t->s.history.lineage);
+    vs_buf_close(&t->messages);
     free(t);
 }
 
 /* The caller frees *ret, also after an error. */
-static int temporary_load(struct salvage *s, struct salvage_history *h, bool is_quiet,
+static int temporary_load(struct salvage *s, struct salvage_snapshot *snapshot, size_t tip,
                           struct temporary **ret)
 {
     VS_AUTO_FREE char *dir = NULL;
@@ -231,108 +204,26 @@ static int temporary_load(struct salvage *s, struct salvage_history *h, bool is_
         return -ENOMEM;
     memcpy(&t->s, s, sizeof(*s));
     t->config = *s->config;
-    t->config.say = is_quiet ? NULL : t->config.say;
+    t->config.say = temporary_say;
+    t->config.progress = NULL;
+    t->config.arg = t;
     t->s.config = &t->config;
     t->s.result = &t->result;
-    t->s.history = h;
+    t->s.history = (struct salvage_history){ .tip = tip };
     t->s.is_temporary = true;
     t->s.has_incomplete_commit = false;
     t->s.apply = NULL;
     t->s.missing_count = t->s.absent_count = t->s.node_last = 0;
     for (unsigned i = 0; i < s->store_count; i++)
         t->s.stores[i].node = 0;
+    salvage_progress(s, "reading another history", 0, 0);
     r = meta_rebuild_begin(&t->s.rebuild, dir, 0, 0);
     if (r == 0)
-        r = history_load(&t->s);
-    s->progress_ns = t->s.progress_ns;
-    return r;
+        r = salvage_base_load_snapshot(&t->s, snapshot);
+    return r < 0 ? r : history_complete(&t->s);
 }
 
-/* ---- combining them ---- */
-
-static int histories_examine(struct salvage *s)
-{
-    int r = 0;
-
-    for (size_t i = 0; r == 0 && i < s->history_count; i++) {
-        struct salvage_history *h = &s->histories[i];
-        struct temporary *t;
-
-        /* Whoever releases the hold gives up the earlier histories. */
-        for (const struct salvage_history *n = s->histories; n < h; n++)
-            h->is_given_up |= n->has_snapshot && !n->has_hold && n->block >= h->block;
-        if (h->is_given_up)
-            continue;
-        r = temporary_load(s, h, true, &t);
-        if (r == 0)
-            r = history_describe(&t->s, h);
-        temporary_free(t);
-    }
-    return r;
-}
-
-/* Return whether another history has all changes of this one. */
-static bool is_ancestor(const struct salvage *s, const struct salvage_history *h)
-{
-    for (size_t i = 0; i < s->history_count; i++)
-        if (&s->histories[i] != h && lineage_covers(&s->histories[i].lineage, &h->extent))
-            return true;
-    return false;
-}
-
-/* Choose the history with the latest change of a file, unless a newer one includes it. */
-static struct salvage_history *history_choose(struct salvage *s)
-{
-    struct salvage_history *best = NULL;
-    int64_t complete_ns = 0;
-
-    for (size_t i = 0; i < s->history_count; i++) {
-        struct salvage_history *h = &s->histories[i];
-
-        if (!h->has_snapshot || is_ancestor(s, h))
-            continue;
-        if (best == NULL || (h->as_of_ns > complete_ns && h->changed_ns >= best->changed_ns))
-            best = h;
-        complete_ns = max_ns(complete_ns, h->mark.complete_ns);
-    }
-    return best != NULL ? best : &s->histories[0];
-}
-
-static int64_t first_snapshot_ns(const struct salvage_history *h)
-{
-    return salvage_time_ns(h->snapshots[0]->note.about.mtime);
-}
-
-/* Adjacent blocks are no proof: a restore of an older backup may take any block that is free. But
- * a backup of rebuilt metadata inherits its mark, and is restored after its first snapshot. */
-static bool may_descend_from(const struct salvage_history *child,
-                             const struct salvage_history *parent)
-{
-    if (child->block != parent->block + 1)
-        return false;
-    if (parent->mark.complete_ns == 0)
-        return true;
-    return child->mark.complete_ns <= parent->mark.complete_ns &&
-           first_snapshot_ns(parent) < first_snapshot_ns(child);
-}
-
-/* Return the time of the backup if `child` was restored from a backup of `parent`, otherwise 0.
- * Changes before that time are not merged. */
-static int64_t fork_ns(const struct salvage_history *parent, const struct salvage_history *child)
-{
-    const int64_t ns = child->mark.backup_ns;
-    const bool is_during_parent = ns >= parent->from_ns && ns < parent->until_ns;
-
-    return is_during_parent && may_descend_from(child, parent) ? ns : 0;
-}
-
-/* The merges so far. */
-struct combining {
-    int64_t complete_ns; /* up to which the result has all changes; 0: it has no mark */
-    int64_t reported_ns;
-    bool has_merged;
-    uint32_t trash_days; /* the longest retention of the merged histories */
-};
+/* ---- the settings ---- */
 
 /* -ENOENT: the trash has never been configured. */
 static int trash_state_load(struct kv *ns, struct trash_state *ret)
@@ -357,113 +248,234 @@ static int trash_retention_set(struct salvage *s, uint32_t days)
 }
 
 /* A history that began without a snapshot has the default retention, or no trash if an earlier
- * version has made it. The merged histories know the owner's choice. This follows the merges, which
- * have therefore given the trash items names if there was no trash. */
-static int trash_retention_inherit(struct salvage *s, uint32_t days)
+ * version has made it. The other history knows the owner's choice. */
+static int trash_retention_adopt(struct salvage *s, const struct salvage *other)
 {
-    struct trash_state ours;
+    struct salvage_mark *mark = &s->history.mark;
+    struct trash_state ours, theirs;
     const int r = trash_state_load(s->rebuild.ns, &ours);
-    const bool has_lost_settings = s->history->mark.complete_ns == COMPLETE_NEVER_NS;
-    const bool has_default = r == 0 && has_lost_settings && ours.days == TRASH_DAYS_DEFAULT;
+    const bool has_default = r == 0 && mark->has_lost_settings && ours.days == TRASH_DAYS_DEFAULT;
 
-    if (r == -ENOENT && days > 0)
-        return trash_retention_set(s, days);
-    if (has_default && days > TRASH_DAYS_DEFAULT)
-        return trash_retention_set(s, days);
+    if (other->history.mark.has_lost_settings || trash_state_load(other->rebuild.ns, &theirs) < 0)
+        return 0;
+    mark->has_lost_settings = false;
+    if (r == -ENOENT && theirs.days > 0)
+        return trash_retention_set(s, theirs.days);
+    if (has_default && theirs.days > TRASH_DAYS_DEFAULT)
+        return trash_retention_set(s, theirs.days);
     return 0;
 }
 
-static int history_merge(struct salvage *s, struct salvage_history *h, struct combining *c)
-{
-    const bool is_reported = h->as_of_ns <= c->reported_ns && !salvage_may_be_elsewhere(s);
-    const int64_t shared_ns = max_ns(fork_ns(h, s->history), fork_ns(s->history, h));
-    const int64_t ours = c->complete_ns, theirs = h->mark.complete_ns;
-    struct salvage_since since = {
-        .theirs_ns = max_ns(ours != 0 ? ours : theirs, shared_ns),
-        .ours_ns = max_ns(theirs != 0 ? theirs : ours, c->has_merged ? 0 : shared_ns),
-    };
-    struct trash_state trash;
-    struct temporary *t;
-    int r;
+/* ---- combining the histories ---- */
 
-    /* A commit that is newer than the log has the time at which the log ends. */
-    if (h->has_commits && h->as_of_ns > c->reported_ns)
-        since.theirs_ns = min_ns(since.theirs_ns, h->as_of_ns - 1);
-    /* Its descendant has its changes, whatever their times. Only content that was on absent nodes
-     * may be new. */
-    if (is_ancestor(s, h))
-        since = (struct salvage_since){ .theirs_ns = INT64_MAX, .ours_ns = INT64_MIN };
-    r = temporary_load(s, h, is_reported || !h->has_losses, &t);
-    if (r == 0 && !is_reported)
-        s->result->lost += t->result.lost;
-    if (r == 0 && h->has_snapshot) {
-        r = salvage_merge(s, t->s.rebuild.ns, since);
-        c->has_merged = true;
-        if (trash_state_load(t->s.rebuild.ns, &trash) == 0 && trash.days > c->trash_days)
-            c->trash_days = trash.days;
+/* The losses of an ancestor were reported by the salvage that has made its descendant. */
+static bool losses_are_news(const struct salvage *s, const struct salvage_history *h)
+{
+    struct stamp end = { h->state.run, h->state.run_slot };
+
+    if (h->state.first_run == 0)
+        end = h->root;
+    if (salvage_block_is_given_up(s, h->block))
+        return false;
+    return !lineage_covers(&s->known, end) || salvage_may_be_elsewhere(s);
+}
+
+struct change_search {
+    const struct lineage *lineage;
+    struct stamp root;
+};
+
+static int unknown_change_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                               size_t value_len)
+{
+    const struct change_search *search = arg;
+    struct ns_inode i;
+
+    (void)key;
+    (void)key_len;
+    if (ns_record_decode(NS_T_INODE, value, value_len, &i) < 0)
+        return 1;
+    /* The mount itself changes attributes of the root. */
+    return i.attr.ino >= NS_INO_FIRST &&
+           !lineage_covers(search->lineage, stamp_or_root(i.stamp, search->root));
+}
+
+/* Return whether a file or folder of `s` has a change that the lineage lacks. So does an error. */
+static bool has_unknown_change(const struct salvage *s, const struct lineage *lineage)
+{
+    const struct ns_key inodes = ns_key(NS_T_INODE);
+    struct change_search search = { .lineage = lineage, .root = s->history.root };
+
+    return ns_read_prefix(s->rebuild.ns, &inodes, unknown_change_item, &search) != 0;
+}
+
+/* Somebody has restored a backup, and only looked at it. A merge would not repeat the deletions of
+ * the other history, nor take its settings and its undo log. */
+static bool is_better_base(const struct salvage *s, const struct salvage *other)
+{
+    const bool has_reported = s->result->lost + s->result->changed > 0;
+
+    if (s->history.snapshot == NULL || other->history.snapshot <= s->history.snapshot)
+        return false;
+    if (has_reported || other->result->lost > 0)
+        return false;
+    return !has_unknown_change(s, &other->history.lineage) && has_unknown_change(other, &s->known);
+}
+
+static int history_merge(struct salvage *s, const struct temporary *t)
+{
+    const struct salvage_history *h = &t->s.history;
+    const bool has_losses = t->result.lost > 0 || t->s.has_incomplete_commit;
+    int r = salvage_base_raise(s, &h->state);
+
+    if (has_losses && losses_are_news(s, h))
+        temporary_report(s, t);
+    if (r == 0) /* This comes first, so that the items of their trash find one. */
+        r = trash_retention_adopt(s, &t->s);
+    if (r == 0)
+        r = salvage_merge(s, t->s.rebuild.ns, h);
+    s->has_merged = true;
+    return r < 0 ? r : lineage_unite(&s->known, &h->lineage);
+}
+
+/* 1: *ret_base is a better base than that of the result. */
+static int tips_merge(struct salvage *s, struct salvage_snapshot *snapshot, size_t first_tip,
+                      struct salvage_history *ret_base)
+{
+    bool has_more = true;
+    int r = 0;
+
+    for (size_t tip = first_tip; r == 0 && has_more; tip++) {
+        struct temporary *t;
+
+        r = temporary_load(s, snapshot, tip, &t);
+        if (r == 0 && is_better_base(s, &t->s)) {
+            *ret_base = (struct salvage_history){ .snapshot = snapshot, .tip = tip };
+            r = 1;
+        }
+        if (r == 0)
+            r = history_merge(s, t);
+        has_more = r == 0 && t->s.history.has_more_tips;
+        temporary_free(t);
     }
-    if (ours != 0)
-        c->complete_ns = max_ns(ours, theirs);
-    temporary_free(t);
     return r;
 }
 
-static int histories_merge(struct salvage *s)
+static int snapshot_merge(struct salvage *s, struct salvage_snapshot *snapshot,
+                          struct salvage_history *ret_base)
 {
-    struct combining c = { .complete_ns = s->history->mark.complete_ns };
-    int r = 0;
+    const uint64_t block = block_of(snapshot);
+    const bool is_ancestor = snapshot_is_known(s, snapshot) && !salvage_log_has_news(s, block);
+    const bool has_other_tips = s->history.tip > 0 || s->history.has_more_tips;
+    int r;
 
-    for (size_t i = 0; i < s->history_count; i++)
-        c.reported_ns = max_ns(c.reported_ns, s->histories[i].mark.reported_ns);
-    for (size_t i = 0; r == 0 && i < s->history_count; i++)
-        if (&s->histories[i] != s->history && !s->histories[i].is_given_up)
-            r = history_merge(s, &s->histories[i], &c);
-    return r < 0 ? r : trash_retention_inherit(s, c.trash_days);
+    if (snapshot == s->history.snapshot)
+        return has_other_tips ? tips_merge(s, snapshot, s->history.tip == 0, ret_base) : 0;
+    r = salvage_base_check(s, snapshot, !is_ancestor);
+    if (r < 0 || snapshot->is_incomplete)
+        return r;
+    if (!is_ancestor)
+        return tips_merge(s, snapshot, 0, ret_base);
+    salvage_files_claim_known(s, block);
+    return 0;
+}
+
+/* Discard the result so far, and load another base. */
+static int result_restart(struct salvage *s, const struct salvage_history *base)
+{
+    char dir[META_REBUILD_PATH_MAX];
+    const uint16_t pid = s->rebuild.pid;
+    int r;
+
+    memcpy(dir, s->rebuild.dir, sizeof(dir));
+    ns_apply_free(vs_take(&s->apply));
+    meta_rebuild_close(&s->rebuild);
+    lineage_close(&s->history.lineage);
+    lineage_close(&s->known);
+    s->history = *base;
+    s->has_merged = s->has_incomplete_commit = false;
+    s->missing_count = s->absent_count = s->node_last = 0;
+    s->result->newer = s->result->tail_records = 0;
+    for (unsigned i = 0; i < s->store_count; i++)
+        s->stores[i].node = 0;
+    r = meta_rebuild_begin(&s->rebuild, dir, s->config->id, pid);
+    return r < 0 ? r : salvage_base_load_snapshot(s, base->snapshot);
+}
+
+/* The namespace has the base. 1: *ret_base is a better one. */
+static int histories_merge(struct salvage *s, struct salvage_history *ret_base)
+{
+    int r = history_complete(s);
+
+    if (r == 0)
+        r = lineage_unite(&s->known, &s->history.lineage);
+    for (size_t i = 0; r == 0 && i < s->snapshot_count; i++)
+        r = snapshot_merge(s, &s->snapshots[i], ret_base);
+    return r;
 }
 
 int salvage_histories_load(struct salvage *s)
 {
-    int r = histories_find(s);
+    struct salvage_history base;
+    int r = snapshots_find(s);
 
-    if (r == 0 && s->history_count > 1)
-        r = histories_examine(s);
-    if (r == 0 && s->history_count > 0)
-        s->history = history_choose(s);
     if (r == 0)
-        r = history_load(s);
-    if (r == 0 && s->history_count > 1)
-        r = histories_merge(s);
-    /* These come last, because another history may have their current names. */
-    if (r == 0)
-        r = salvage_files_merge(s, true);
+        r = salvage_base_load(s);
+    if (r == 0 && s->result->has_copy)
+        r = salvage_log_list(s);
+    /* Each base is older than the one before, so this ends. */
+    while (r == 0 && (r = histories_merge(s, &base)) == 1)
+        r = result_restart(s, &base);
+    if (r < 0)
+        return r;
+    /* salvage_fallback_report() covers what a fallback lacks. */
+    if (!s->fallback.is_loaded)
+        incomplete_snapshots_report(s);
+    salvage_log_report_unused(s);
+    /* These come last, because a history may have their current names. */
+    r = salvage_files_add_others(s);
     if (r == 0 && !s->result->has_copy) /* Otherwise every later deletion would be final. */
         r = trash_retention_set(s, TRASH_DAYS_DEFAULT);
-    return r == 0 && s->history_count == 1 ? history_describe(s, s->history) : r;
+    return r;
+}
+
+/* ---- what the result knows ---- */
+
+static int all_ids_add(struct salvage *s)
+{
+    int r = 0;
+
+    for (unsigned i = 0; i < s->store_count; i++)
+        for (uint64_t k = 0; r == 0 && k < s->stores[i].scan.count; k++) {
+            const struct vs_id *id = &s->stores[i].scan.frags[k].key.chunk;
+
+            if (fence_id_is_well_formed(id))
+                r = lineage_add_id(&s->known, id);
+        }
+    return r;
 }
 
 int salvage_histories_mark(struct salvage *s)
 {
-    const bool may_lack_any = salvage_may_be_elsewhere(s);
-    struct history_mark mark = { .complete_ns =
-                                     s->result->has_copy ? INT64_MAX : COMPLETE_NEVER_NS };
-    struct lineage lineage = { .count = 0 };
-    int r;
+    const struct ns_key key = ns_key(NS_T_STATE);
+    const bool has_losses = s->result->lost > 0 || s->has_incomplete_commit;
+    const bool may_gain_from_nodes =
+        !s->result->has_copy || salvage_may_be_elsewhere(s) || (has_losses && s->absent_count > 0);
+    struct salvage_mark mark = {
+        .has_lost_settings = !s->result->has_copy || s->history.mark.has_lost_settings,
+        .is_incomplete = may_gain_from_nodes,
+    };
+    struct ns_state state;
+    int r = ns_read_record(s->rebuild.ns, &key, NULL, &state);
 
-    for (size_t i = 0; i < s->history_count; i++) {
-        const struct salvage_history *h = &s->histories[i];
-
-        if (h->is_given_up)
-            continue;
-        lineage_add(&lineage, &h->extent);
-        mark.reported_ns = max_ns(mark.reported_ns, max_ns(h->as_of_ns, h->mark.reported_ns));
-        if (may_lack_any && h->mark.complete_ns != 0)
-            mark.complete_ns = min_ns(mark.complete_ns, h->mark.complete_ns);
-        /* The nodes that were not given may have more of this history. */
-        if (may_lack_any || (h->has_losses && s->absent_count > 0))
-            mark.complete_ns =
-                min_ns(mark.complete_ns, h->has_snapshot ? h->as_of_ns - 1 : COMPLETE_NEVER_NS);
-    }
-    mark.complete_ns = max_ns(COMPLETE_NEVER_NS, min_ns(mark.complete_ns, mark.reported_ns));
-    r = history_lineage_write(s->rebuild.ns, &lineage);
-    return r < 0 ? r : history_mark_write(s->rebuild.ns, &mark);
+    if (r < 0)
+        return r;
+    mark.examined_seq = state.next_seq;
+    for (unsigned i = 0; i < s->store_count; i++)
+        salvage_mark_add_node(&mark, s->stores[i].node);
+    /* What could not be used stays unknown if other nodes may complete it. */
+    r = may_gain_from_nodes ? salvage_log_add_used(s, &s->known) : all_ids_add(s);
+    if (r == 0)
+        r = ns_runs_write(s->rebuild.ns, &s->known);
+    return r < 0 ? r : history_mark_salvage(s->rebuild.ns, &mark);
 }

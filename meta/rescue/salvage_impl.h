@@ -77,31 +77,42 @@ int salvage_head_whole(struct salvage *s, const struct mf_head *head);
 /* ---- functions of salvage_history.c ---- */
 /* Fill the namespace from all histories, and make the applier. */
 int salvage_histories_load(struct salvage *s);
-/* Record up to which time the result is complete. */
+/* Record what the result knows, and that it was salvaged. */
 int salvage_histories_mark(struct salvage *s);
-/* Say whether a chunk or segment was written by s->history. `time_ns` is 0 if unknown. */
-bool salvage_history_has(const struct salvage *s, uint64_t session, const struct vs_id *id,
-                         int64_t time_ns);
-/* Say whether the commit is of another history that has no snapshot on the nodes. */
-bool salvage_note_is_stray(const struct salvage *s, const struct salvage_note *n);
-int64_t salvage_time_ns(struct ns_time t);
+static inline uint64_t salvage_block(uint64_t session)
+{
+    return session / HISTORY_SESSIONS;
+}
+/* Before cluster format 8, two restores of one backup had the same block. */
+bool salvage_block_has_twins(const struct salvage *s, uint64_t block);
+/* Whoever releases the deletion hold gives up the earlier histories. What is missing of them is no
+ * loss. */
+bool salvage_block_is_given_up(const struct salvage *s, uint64_t block);
 
 /* ---- functions of salvage_merge.c ---- */
-/* Changes after these times are unknown to the other namespace. */
-struct salvage_since {
-    int64_t theirs_ns, ours_ns;
-};
-int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since);
+int salvage_merge(struct salvage *s, struct kv *theirs, const struct salvage_history *history);
 
-/* ---- functions of salvage_base.c ---- */
-/* Fill the namespace from the newest intact copy of the metadata; without one it is empty. */
-int salvage_base_load(struct salvage *s);
+/* ---- functions of salvage_log.c ---- */
+int salvage_log_list(struct salvage *s);
+/* `bytes` has MF_CHUNK_BYTES_MAX. -ENOENT, -VS_ECORRUPT: the record is incomplete. */
+int salvage_log_read(struct salvage *s, const struct salvage_record *record, uint8_t *bytes,
+                     struct tail_record *ret);
+/* Return whether the log of this block has a change that the result lacks. */
+bool salvage_log_has_news(const struct salvage *s, uint64_t block);
+/* These report losses: the slots between the two, and changes that no history has reached. */
+void salvage_log_report_gap(struct salvage *s, uint64_t slot, uint64_t next);
+void salvage_log_report_unused(struct salvage *s);
+/* Add the ids of the records that were applied. */
+int salvage_log_add_used(const struct salvage *s, struct lineage *l);
 
 /* ---- functions of salvage_fallback.c ---- */
 /* Set s->fallback, once. -ENOMEM. */
 int salvage_fallback_choose(struct salvage *s);
 /* Fill the namespace from it. 1: done; 0: there is none. */
 int salvage_fallback_load(struct salvage *s);
+/* Fill the namespace from config->present. 1: done; 0: it was rebuilt and has not changed since, so
+ * it is no more than a fallback. */
+int salvage_present_load(struct salvage *s);
 /* Report a loss if it was used, and the log has not brought it up to date. */
 void salvage_fallback_report(struct salvage *s);
 
@@ -110,6 +121,15 @@ void salvage_fallback_report(struct salvage *s);
 int salvage_tail_apply(struct salvage *s);
 
 /* ---- functions of salvage_base.c ---- */
+/* Fill the namespace from the present metadata, the newest intact snapshot, or a fallback. */
+int salvage_base_load(struct salvage *s);
+/* Set snapshot->is_incomplete: by its fragments, or with `reads_it` by its checksums. -ENOMEM. */
+int salvage_base_check(struct salvage *s, struct salvage_snapshot *snapshot, bool reads_it);
+int salvage_base_load_snapshot(struct salvage *s, struct salvage_snapshot *snapshot);
+/* Raise the counters to those of a history that is about to be merged. */
+int salvage_base_raise(struct salvage *s, const struct ns_state *other);
+/* Stamp an inode, if the namespace has runs. */
+int salvage_base_stamp(struct salvage *s, uint64_t ino, struct stamp stamp);
 /* Give numbers to the stores, raise the counters above every number that was found, and make the
  * applier. */
 int salvage_base_ready(struct salvage *s);
@@ -128,8 +148,12 @@ int salvage_nodes_number(struct salvage *s);
 int salvage_nodes_record(struct salvage *s);
 
 /* ---- functions of salvage_files.c ---- */
-/* Add the files that were committed after the copy. */
-int salvage_files_merge(struct salvage *s, bool takes_strays);
+/* Add the files that s->history has committed after the end of its log. */
+int salvage_files_add_own(struct salvage *s);
+/* An ancestor of the result has decided on the known commits of this block. */
+void salvage_files_claim_known(struct salvage *s, uint64_t block);
+/* Add the files whose commits no history has claimed. */
+int salvage_files_add_others(struct salvage *s);
 
 /* ---- functions of salvage_deleted.c ---- */
 struct salvage_numbers {

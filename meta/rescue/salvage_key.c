@@ -117,7 +117,7 @@ int salvage_key_keep(struct salvage *s)
                           .name_len = strlen(NS_KEYS_XATTR),
                           .value = s->keys.data,
                           .value_len = s->keys.len };
-    const bool has_only_slots = s->result->base == SALVAGE_BASE_SNAPSHOT && s->history_count < 2;
+    const bool has_only_slots = s->result->base == SALVAGE_BASE_SNAPSHOT && s->snapshot_count < 2;
 
     if (s->key == NULL || s->is_temporary || has_only_slots)
         return 0;

@@ -1,14 +1,17 @@
 /* Merges the changes of another history ("theirs") into the salvaged namespace ("ours").
  *
- * Happy path: their tree is walked, and each inode that has changed since the histories parted is
+ * Happy path: their tree is walked, and each inode whose stamp our lineage does not cover is
  * compared with ours of the same number and birth time. A new one is created. One that only they
  * have changed gets their content, name and attributes. If both have changed the content, both
  * files are kept, theirs under a numbered name. Their deletions are not repeated, so that nothing
  * is lost; new items of their trash go to ours. Failure: what cannot be merged is reported as
  * lost.
  *
- * An old change time is no proof that a file is unchanged: a repack keeps the time, and the clock
- * may have been behind. So a file with chunks that we know nothing of is merged, too. */
+ * A repack leaves the stamp as it is, and an earlier salvage may have lacked a file's fragments. So
+ * a file with chunks that we neither have nor have deleted is merged whatever its stamp.
+ *
+ * Inodes from before the first run have no stamp. They count as changed unless both histories share
+ * that run. This may revive a deleted file, but drops none. */
 #include "meta/rescue/salvage_merge.h"
 #include "common/base/array.h"
 #include "common/base/err.h"
@@ -32,9 +35,49 @@ struct item {
     struct history_merge *m;
 };
 
-static bool is_changed(const struct ns_attr *a, int64_t since_ns)
+static bool time_equals(struct ns_time a, struct ns_time b)
 {
-    return salvage_time_ns(a->ctime) > since_ns;
+    return a.s == b.s && a.ns == b.ns;
+}
+
+static bool stamp_equals(struct stamp a, struct stamp b)
+{
+    return a.run == b.run && a.slot == b.slot;
+}
+
+/* An inode that cannot be read counts as changed. */
+static struct stamp stamp_read(struct kv *ns, uint64_t ino, struct stamp root)
+{
+    const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
+    struct ns_inode i;
+
+    if (ns_read_record(ns, &key, NULL, &i) < 0)
+        return STAMP_UNLOGGED;
+    return stamp_or_root(i.stamp, root);
+}
+
+static struct stamp their_stamp(const struct item *it)
+{
+    return stamp_read(it->m->theirs, it->attr.ino, it->m->history->root);
+}
+
+static struct stamp our_stamp(const struct history_merge *m, uint64_t ino)
+{
+    return stamp_read(m->s->rebuild.ns, ino, m->s->history.root);
+}
+
+/* Return whether their log has a change of this inode that we lack. */
+static bool is_news(const struct item *it)
+{
+    const struct stamp change = their_stamp(it);
+
+    return !stamp_equals(change, STAMP_UNLOGGED) && !lineage_covers(&it->m->s->known, change);
+}
+
+/* Return whether their history has the last change of our inode. */
+static bool is_seen_by_them(const struct history_merge *m, uint64_t ino)
+{
+    return lineage_covers(&m->history->lineage, our_stamp(m, ino));
 }
 
 static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
@@ -52,7 +95,7 @@ static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
 static bool twin_find(struct kv *ns, const struct ns_attr *a, struct ns_attr *ret)
 {
     return attr_read(ns, a->ino, ret) == 0 && (ret->mode & S_IFMT) == (a->mode & S_IFMT) &&
-           (a->ino < NS_INO_FIRST || salvage_time_ns(ret->btime) == salvage_time_ns(a->btime));
+           (a->ino < NS_INO_FIRST || time_equals(ret->btime, a->btime));
 }
 
 /* Find our inode with this name in our directory for it->parent. */
@@ -94,9 +137,11 @@ static int attrs_copy(struct item *it)
                           .set =
                               NS_SET_MODE | NS_SET_UID | NS_SET_GID | NS_SET_ATIME | NS_SET_MTIME,
                           .attr = it->attr };
-    const int r = ns_read_prefix(it->m->theirs, &xattrs, xattr_copy, it);
+    int r = ns_read_prefix(it->m->theirs, &xattrs, xattr_copy, it);
 
-    return r < 0 ? r : salvage_apply(it->m->s, &e, NULL);
+    if (r == 0)
+        r = salvage_apply(it->m->s, &e, NULL);
+    return r < 0 ? r : salvage_base_stamp(it->m->s, it->ours, their_stamp(it));
 }
 
 /* ---- names ---- */
@@ -111,8 +156,7 @@ static int name_clear(struct item *it)
     struct ns_attr ours, theirs;
 
     if (!occupant_find(it, it->name, it->name_len, &ours) || S_ISDIR(ours.mode) ||
-        is_changed(&ours, m->since.ours_ns) ||
-        (twin_find(m->theirs, &ours, &theirs) && theirs.nlink > 0))
+        !is_seen_by_them(m, ours.ino) || (twin_find(m->theirs, &ours, &theirs) && theirs.nlink > 0))
         return 0;
     return salvage_apply(m->s, &e, NULL);
 }
@@ -138,7 +182,7 @@ static int name_make(struct item *it, struct ns_entry *e, const char **name, siz
         it->ours = answer.attr.ino;
     if (r == 0 && *name == numbered && !it->is_in_trash)
         salvage_say(it->m->s, SALVAGE_CHANGED,
-                    "%.*s: it differs before and after a restore; the other version is %.*s",
+                    "%.*s: it differs between two histories; the other version is %.*s",
                     (int)it->name_len, it->name, (int)*len, numbered);
     *name = NULL;
     return r;
@@ -261,21 +305,40 @@ static int file_update(struct item *it, const struct ns_attr *inode, struct merg
     return r < 0 ? r : attrs_copy(it);
 }
 
+/* Both have this content. Return whether their name and attributes replace ours. */
+static bool takes_their_name(const struct item *it, const struct ns_attr *inode,
+                             enum lineage_order order)
+{
+    const struct salvage_history *base = &it->m->s->history;
+    const struct stamp theirs = their_stamp(it), ours = our_stamp(it->m, inode->ino);
+    /* A salvage without their log has made our inode, and nobody has changed it since. */
+    const bool is_guessed = stamp_equals(ours, STAMP_UNLOGGED) ||
+                            (base->mark.is_incomplete && stamp_equals(ours, base->root));
+    /* Their change outweighs our deletion, which has not seen it. */
+    const bool is_revived = inode->nlink == 0 && !stamp_equals(theirs, it->m->history->root);
+
+    if (order == LINEAGE_OURS_NEWER || stamp_equals(ours, theirs))
+        return false;
+    return order == LINEAGE_THEIRS_NEWER || is_guessed || is_revived;
+}
+
 static int file_compare(struct item *it, const struct ns_attr *inode,
                         const struct merge_content *theirs)
 {
     struct history_merge *m = it->m;
-    const int64_t ours_ns = salvage_time_ns(inode->ctime);
+    const enum lineage_order order = lineage_compare(&m->s->known, our_stamp(m, inode->ino),
+                                                     &m->history->lineage, their_stamp(it));
     struct merge_content ours;
     int r = merge_content_read(m->s, m->s->rebuild.ns, inode->ino, &ours);
+    const bool is_ours_outdated =
+        !ours.is_whole && theirs->is_whole && inode->version < it->attr.version;
 
     if (r == 0 && merge_content_is_same(&ours, theirs)) {
-        if (is_changed(&it->attr, ours_ns))
+        if (takes_their_name(it, inode, order))
             r = file_update(it, inode, &ours, theirs);
         else if (inode->nlink > 0 && inode->nlink < it->attr.nlink)
             r = name_give(it, inode, false);
-    } else if (r == 0 && (ours_ns <= m->since.ours_ns || (!ours.is_whole && theirs->is_whole &&
-                                                          inode->version < it->attr.version))) {
+    } else if (r == 0 && (is_seen_by_them(m, inode->ino) || is_ours_outdated)) {
         r = file_update(it, inode, &ours, theirs);
     } else if (r == 0 && (theirs->is_whole || it->attr.version >= inode->version)) {
         r = file_add(it, theirs); /* Otherwise we have replaced and deleted their content. */
@@ -284,27 +347,39 @@ static int file_compare(struct item *it, const struct ns_attr *inode,
     return r;
 }
 
+/* Find our inode for their file. One that was made from a commit alone has another birth time. */
+static bool file_twin_find(struct item *it, const struct merge_content *theirs, struct ns_attr *ret)
+{
+    struct kv *ns = it->m->s->rebuild.ns;
+
+    if (twin_find(ns, &it->attr, ret))
+        return true;
+    return it->attr.content == NS_CONTENT_CHUNKS && attr_read(ns, it->attr.ino, ret) == 0 &&
+           has_content(it, ret->ino, theirs);
+}
+
 static int file_merge(struct item *it)
 {
+    struct history_merge *m = it->m;
     struct merge_content theirs;
     struct ns_attr ours;
     int r;
 
-    for (size_t i = 0; it->attr.nlink > 1 && i < it->m->link_count; i++)
-        if (it->m->links[i].theirs == it->attr.ino) {
-            r = attr_read(it->m->s->rebuild.ns, it->m->links[i].ours, &ours);
+    for (size_t i = 0; it->attr.nlink > 1 && i < m->link_count; i++)
+        if (m->links[i].theirs == it->attr.ino) {
+            r = attr_read(m->s->rebuild.ns, m->links[i].ours, &ours);
             return r < 0 ? r : name_give(it, &ours, false);
         }
-    r = merge_content_read(it->m->s, it->m->theirs, it->attr.ino, &theirs);
-    if (r == 0 && twin_find(it->m->s->rebuild.ns, &it->attr, &ours))
+    r = merge_content_read(m->s, m->theirs, it->attr.ino, &theirs);
+    if (r == 0 && file_twin_find(it, &theirs, &ours))
         r = file_compare(it, &ours, &theirs);
-    else if (r == 0)
+    else if (r == 0 && (theirs.is_whole || !salvage_block_is_given_up(m->s, m->history->block)))
         r = file_add(it, &theirs);
     merge_content_close(&theirs);
     return r;
 }
 
-/* Merge a file whose times are old, if its chunks show that it is new to us. */
+/* Merge a file whose stamp is no news, if its chunks show that it is new to us. */
 static int file_merge_if_unknown(struct item *it)
 {
     struct history_merge *m = it->m;
@@ -312,7 +387,7 @@ static int file_merge_if_unknown(struct item *it)
     struct ns_attr ours;
     const bool is_equal = twin_find(m->s->rebuild.ns, &it->attr, &ours) &&
                           ours.version == it->attr.version && ours.nlink == it->attr.nlink &&
-                          salvage_time_ns(ours.ctime) == salvage_time_ns(it->attr.ctime);
+                          time_equals(ours.ctime, it->attr.ctime);
     int r;
 
     if (is_equal || it->attr.content != NS_CONTENT_CHUNKS)
@@ -330,10 +405,9 @@ static int failure_report(const struct item *it, int r)
 {
     if (r >= 0 || salvage_is_fatal(r))
         return r;
-    salvage_say(
-        it->m->s, SALVAGE_LOST,
-        "%.*s: it differs before and after a restore, and only one version is recovered: %s",
-        (int)it->name_len, it->name, r == -EBUSY ? "the two share chunks" : vs_err_text(r));
+    salvage_say(it->m->s, SALVAGE_LOST,
+                "%.*s: it differs between two histories, and only one version is recovered: %s",
+                (int)it->name_len, it->name, r == -EBUSY ? "the two share chunks" : vs_err_text(r));
     return 0;
 }
 
@@ -344,8 +418,8 @@ static int directory_merge(struct item *it) /* NOLINT(misc-no-recursion): at mos
     struct history_merge *m = it->m;
     struct ns_attr ours;
     const bool is_known = twin_find(m->s->rebuild.ns, &it->attr, &ours) && ours.nlink > 0;
-    const bool takes = it->attr.ino >= NS_INO_FIRST && is_changed(&it->attr, m->since.theirs_ns) &&
-                       (!is_known || !is_changed(&ours, m->since.ours_ns));
+    const bool takes =
+        it->attr.ino >= NS_INO_FIRST && is_news(it) && (!is_known || is_seen_by_them(m, ours.ino));
     int r = 0;
 
     it->ours = is_known ? ours.ino : 0;
@@ -376,8 +450,7 @@ static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
     if (r == 0 && S_ISDIR(it.attr.mode))
         r = directory_merge(&it);
     else if (r == 0)
-        r = is_changed(&it.attr, it.m->since.theirs_ns) ? file_merge(&it)
-                                                        : file_merge_if_unknown(&it);
+        r = is_news(&it) ? file_merge(&it) : file_merge_if_unknown(&it);
     return failure_report(&it, r);
 }
 
@@ -401,33 +474,25 @@ static bool trash_item_read(struct history_merge *m, const struct trash_record *
 
 /* Return 1 if we lack the content of the item, 0 if we have it or have deleted it, or a negative
  * code. Our inode for a deleted file does not suffice: they may have overwritten it first. */
-static int trash_item_is_missing(struct item *it, const struct trash_record *t,
-                                 const struct merge_content *theirs)
+static int trash_item_is_missing(struct item *it, const struct merge_content *theirs)
 {
-    struct history_merge *m = it->m;
     struct ns_attr ours;
-    const bool has_twin = twin_find(m->s->rebuild.ns, &it->attr, &ours);
-    const bool is_recent = salvage_time_ns(t->time) > m->since.theirs_ns;
-    const bool is_new_inode =
-        t->kind == TRASH_REWRITTEN || salvage_time_ns(it->attr.btime) > m->since.theirs_ns;
 
-    if (has_twin && has_content(it, ours.ino, theirs))
+    if (twin_find(it->m->s->rebuild.ns, &it->attr, &ours) && has_content(it, ours.ino, theirs))
         return 0;
-    if (!has_twin && is_recent && is_new_inode)
-        return 1;
     if (it->attr.content != NS_CONTENT_CHUNKS)
-        return has_twin && is_recent;
-    return merge_content_is_unknown(m, theirs);
+        return is_news(it);
+    return merge_content_is_unknown(it->m, theirs);
 }
 
 /* Add the item as a file with a name, if we lack it. */
-static int trash_item_add(struct item *it, const struct trash_record *t)
+static int trash_item_add(struct item *it)
 {
     struct merge_content theirs;
     int r = merge_content_read(it->m->s, it->m->theirs, it->attr.ino, &theirs);
 
     if (r == 0)
-        r = trash_item_is_missing(it, t, &theirs);
+        r = trash_item_is_missing(it, &theirs);
     if (r > 0)
         r = file_add(it, &theirs);
     merge_content_close(&theirs);
@@ -461,13 +526,14 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
         it.attr.mode &= ~(uint32_t)(S_IRWXG | S_IRWXO);
     it.name = t.place.name_len > 0 ? t.place.name : nameless;
     it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
-    r = trash_item_add(&it, &t);
+    r = trash_item_add(&it);
     if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
         return failure_report(&it, r);
     if (is_held) {
-        salvage_say(m->s, SALVAGE_CHANGED,
-                    "%.*s: it was held in the trash before a restore, and is in the library again",
-                    (int)name.len, name.name);
+        salvage_say(
+            m->s, SALVAGE_CHANGED,
+            "%.*s: it was held in the trash of another history, and is in the library again",
+            (int)name.len, name.name);
         return 0;
     }
     e.ino = it.ours;
@@ -478,10 +544,10 @@ static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     return salvage_is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
 }
 
-int salvage_merge(struct salvage *s, struct kv *theirs, struct salvage_since since)
+int salvage_merge(struct salvage *s, struct kv *theirs, const struct salvage_history *history)
 {
     const struct ns_key trash = ns_key(NS_T_TRASH_LOG), trash_state = ns_key(NS_T_TRASH);
-    struct history_merge m = { .s = s, .theirs = theirs, .since = since };
+    struct history_merge m = { .s = s, .theirs = theirs, .history = history };
     struct item root = { .attr = { .ino = NS_INO_ROOT }, .ours = NS_INO_ROOT, .m = &m };
     int r = directory_walk(&root);
 

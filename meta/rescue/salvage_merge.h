@@ -19,7 +19,7 @@ struct merge_link {
 struct history_merge {
     struct salvage *s;
     struct kv *theirs;
-    struct salvage_since since;
+    const struct salvage_history *history; /* theirs */
     struct trash_state their_trash;
     struct id_list used; /* the segments and chunks of all our files, once `has_used` is set */
     bool has_used;

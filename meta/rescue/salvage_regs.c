@@ -101,6 +101,8 @@ static int register_make(struct salvage *s, const struct vs_id *id,
     if (r == 0)
         r = salvage_write_check(s, meta_rebuild_register(&s->rebuild, id, value.data, value.len));
     vs_buf_close(&value);
+    if (r == 0)
+        r = lineage_add_id(&s->known, id);
     if (r < 0)
         return r;
     for (unsigned i = 0; i < total; i++) {
@@ -146,6 +148,8 @@ static int regs_segment(struct salvage *s, const struct mf_head *head, uint32_t 
     for (int i = 0; r == 0 && i < count; i++)
         if (!vs_id_is_zero(&chunks[i].id))
             r = regs_chunk(s, &chunks[i], f);
+    if (r == 0)
+        r = lineage_add_id(&s->known, id);
     if (r != 0)
         return r;
     r = meta_rebuild_register(&s->rebuild, id, n->note.segment, n->note.segment_len);

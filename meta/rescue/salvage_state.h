@@ -3,12 +3,14 @@
 #ifndef VS_META_RESCUE_SALVAGE_STATE_H
 #define VS_META_RESCUE_SALVAGE_STATE_H
 
+#include "meta/model/fence_state.h"
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
 #include "meta/model/record.h"
 #include "meta/model/segment_note.h"
 #include "meta/names/apply.h"
 #include "meta/rescue/history_mark.h"
+#include "meta/rescue/log_tree.h"
 #include "meta/rescue/rebuild.h"
 #include "meta/rescue/salvage.h"
 #include "node/disk/scan.h"
@@ -34,6 +36,7 @@ struct salvage_note {
     struct vs_buf bytes;
     struct segment_note note;      /* points into `bytes` */
     struct sb_scan_header *header; /* of the copy that was read */
+    bool is_claimed;               /* A history that was loaded has decided on its commit. */
 };
 
 /* The fragments of a chunk that were found. */
@@ -47,32 +50,50 @@ struct salvage_chunk {
     } at[VS_EC_N_MAX]; /* `frag` is NULL for a fragment that was not found */
 };
 
-/* The snapshots and the log from one restore or salvage, or from the creation of the library. */
+struct salvage_snapshot {
+    struct salvage_note *note;
+    bool is_checked, is_incomplete, is_loaded;
+};
+
+/* A record of the metadata log. */
+struct salvage_record {
+    struct vs_id id;
+    uint64_t session;
+    bool is_whole; /* Then the next four fields are those of its struct tail_record. */
+    bool has_run;
+    uint64_t continues, after, upto;
+    bool is_used;    /* By its session, it continues a snapshot that was loaded. */
+    bool is_applied; /* up to its end, in any history */
+};
+
+struct salvage_log {
+    struct salvage_record *records; /* ascending by id */
+    size_t count;
+    struct log_spans spans; /* sorted; `record` is an index of `records` */
+};
+
+/* A snapshot, or what takes its place, with one path through its log. */
 struct salvage_history {
-    uint64_t block; /* its session numbers, divided by HISTORY_SESSIONS */
-    const struct salvage_note **snapshots;
-    size_t snapshot_count;
-    int64_t from_ns, until_ns; /* limits set by other histories with the same block */
-    int64_t last_ns;           /* time of its newest snapshot */
-    bool is_given_up;          /* a later history has released the deletion hold */
-    /* The fields from here on are known once it has been loaded. */
-    bool has_snapshot, has_hold, has_losses;
-    bool has_commits;   /* some are newer than its log */
-    int64_t as_of_ns;   /* end of its log */
-    int64_t changed_ns; /* latest change of a file or directory */
-    struct history_mark mark;
-    struct history_extent extent;
-    struct lineage lineage;
+    struct salvage_snapshot *snapshot; /* NULL if it has another base, or none */
+    uint64_t block;                    /* salvage_block() of its sessions */
+    size_t tip;                        /* the rank of its path, as for log_tree_tip() */
+    /* The fields from here on are known at the end of its log. */
+    bool has_more_tips, has_hold;
     struct ns_state state;
+    struct lineage lineage;
+    struct stamp root; /* counts for the inodes without a stamp */
+    struct salvage_mark mark;
 };
 
 /* The backup or old metadata directory that replaces a missing snapshot. */
 struct salvage_fallback {
     enum salvage_base source; /* SALVAGE_BASE_NONE: there is none */
     struct ns_state state;
-    int64_t made_ns;    /* time of the backup, or of the directory's latest change */
-    struct vs_buf keys; /* text of its key slots */
-    bool was_rejected;  /* by the fence; known once it is loaded */
+    struct fence_state fence; /* as it is stored */
+    int64_t made_ns;          /* time of the backup, or of the directory's latest change */
+    struct vs_buf keys;       /* text of its key slots */
+    bool is_loaded;           /* in place of a snapshot */
+    bool was_rejected;        /* by the fence; known once it is loaded */
 };
 
 struct salvage {
@@ -93,12 +114,13 @@ struct salvage {
     _Atomic uint64_t records_read;
     uint64_t *inodes; /* inodes to which any fragment of a chunk belongs, ascending */
     size_t inode_count;
-    const struct salvage_note **snapshots; /* holds those of `histories` */
-    struct salvage_history *histories;     /* the newest comes first */
-    size_t history_count;
-    struct salvage_history *history; /* the one in `rebuild`; NULL if there is none */
-    bool is_temporary;               /* `rebuild` is not the result */
-    bool has_incomplete_commit, has_chosen_fallback;
+    struct salvage_snapshot *snapshots; /* the highest sequence number comes first */
+    size_t snapshot_count;
+    struct salvage_log log;
+    struct salvage_history history; /* the one that `rebuild` began as */
+    struct lineage known;           /* of the result so far */
+    bool is_temporary;              /* `rebuild` is not the result */
+    bool has_merged, has_incomplete_commit, has_chosen_fallback;
     struct salvage_fallback fallback;
     struct meta_rebuild rebuild;
     struct ns_apply *apply;

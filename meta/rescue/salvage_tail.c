@@ -1,181 +1,114 @@
-/* Applies the journal entries that are newer than the copy of the metadata, its "tail"
+/* Applies the part of the metadata log that continues the loaded snapshot, its "tail"
  * (meta/model/tail_record.h).
  *
- * Happy path: records count if their session is open in the copy, or continues such a session. They
- * are applied in the order of their slots, each slot once. Failure: if no record has the next slot,
- * this is reported, and no later entry is applied. An incomplete newest record is reported, too.
- * Records of other sessions are ignored: they belong to another history (salvage_history.c), or
- * are not needed. */
-#include "common/base/array.h"
+ * Happy path: the records of the snapshot's block of sessions form a tree (log_tree.h), and the
+ * entries on one of its paths are applied, each slot once. A record that names no run counts only
+ * if its session is open in the snapshot, or continues such a session. Failure: the path ends where
+ * no record has the next slot. That is reported, and so is an incomplete newest record. */
 #include "common/base/cleanup.h"
-#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
-#include "meta/model/tail_record.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
-#include <stdlib.h>
-#include <string.h>
-
-struct tail_item {
-    struct vs_id id;
-    uint64_t session, continues, after, upto;
-    int64_t time_ns; /* of its last entry that has one, or 0 */
-    bool is_whole, is_trusted;
-};
 
 struct tail {
     struct salvage *s;
-    struct tail_item *items;
+    struct salvage_record *records; /* those of s->log */
     size_t count;
-    uint8_t *bytes; /* bytes of one record */
-    uint64_t slot;  /* last slot that was applied */
+    bool *is_trusted; /* for each record: by its session, it continues the snapshot */
+    /* Old metadata that the fence has rejected is a run ahead of the log, but has no change. */
+    bool ignores_runs;
+    struct log_spans spans;
+    struct log_tree tree;
+    uint8_t *bytes; /* of one record */
+    uint64_t slot;  /* the last one that was applied */
 };
 
-/* ---- finding the records ---- */
+/* ---- which records belong to the snapshot ---- */
 
-static int item_id_cmp(const void *a, const void *b)
+static uint64_t owner_of(const struct salvage_record *record)
 {
-    return vs_id_cmp(&((const struct tail_item *)a)->id, &((const struct tail_item *)b)->id);
+    return lineage_owner(vs_id_pid(&record->id), vs_id_inc(&record->id));
 }
 
-/* Order records by their first slot; of equal ones the longest comes first. */
-static int item_slot_cmp(const void *a, const void *b)
+/* Two histories may use the same session number, but not with the same owner. */
+static void session_trust(struct tail *t, uint64_t session, uint64_t owner)
 {
-    const struct tail_item *x = a, *y = b;
-
-    if (x->after != y->after)
-        return x->after < y->after ? -1 : 1;
-    if (x->upto != y->upto)
-        return x->upto > y->upto ? -1 : 1;
-    return vs_id_cmp(&x->id, &y->id);
-}
-
-static bool is_tail(const struct sb_scan_frag *f)
-{
-    return f->state == SB_SCAN_READ && f->header->inode == NS_INO_TAIL &&
-           vs_id_type(&f->key.chunk) == VS_ID_CHUNK;
-}
-
-/* Read the record of a chunk into t->bytes. -ENOENT, -VS_ECORRUPT: it is incomplete. */
-static int item_read(struct tail *t, const struct tail_item *item, struct tail_record *ret)
-{
-    struct salvage_chunk found;
-    int r = salvage_chunk_find(t->s, &item->id, &found);
-    int64_t len = r == 0 ? salvage_chunk_bytes(t->s, &item->id, &found, t->bytes) : r;
-
-    r = len < 0 ? (int)len : tail_record_decode(t->bytes, (size_t)len, ret);
-    if (r == 0 && vs_id_cmp(&ret->cluster, &t->s->cluster) != 0)
-        r = -VS_ECORRUPT;
-    return r;
-}
-
-static int items_find(struct tail *t)
-{
-    size_t room = 0, kept = 0;
-
-    for (unsigned i = 0; i < t->s->store_count; i++)
-        for (uint64_t k = 0; k < t->s->stores[i].scan.count; k++) {
-            const struct sb_scan_frag *f = &t->s->stores[i].scan.frags[k];
-
-            if (!is_tail(f) || !salvage_history_has(t->s, f->header->session, &f->key.chunk, 0))
-                continue;
-            if (vs_array_room(t->items, t->count, room) < 0)
-                return -ENOMEM;
-            t->items[t->count++] =
-                (struct tail_item){ .id = f->key.chunk, .session = f->header->session };
-        }
-    if (t->count > 0)
-        qsort(t->items, t->count, sizeof(*t->items), item_id_cmp);
+    if (salvage_block(session) != t->s->history.block)
+        return;
     for (size_t i = 0; i < t->count; i++)
-        if (i == 0 || vs_id_cmp(&t->items[i].id, &t->items[kept - 1].id) != 0)
-            t->items[kept++] = t->items[i];
-    t->count = kept;
-    return 0;
+        if (t->records[i].session == session && owner_of(&t->records[i]) == owner)
+            t->is_trusted[i] = true;
 }
 
-/* The first entries of a record may be older than the first snapshot of its history. Their time
- * would assign the record to the previous history. */
-static int64_t record_time_ns(const struct tail_record *rec)
+static int open_session_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                             size_t value_len)
 {
-    struct vs_rd rd = vs_rd_init(rec->entries, rec->entries_len);
-    struct tail_entry e;
-    int64_t ns = 0;
-
-    while (tail_entry_next(&rd, &e) > 0)
-        if (tail_entry_ns(&e) != 0)
-            ns = tail_entry_ns(&e);
-    return ns;
-}
-
-static int items_read(struct tail *t)
-{
-    size_t kept = 0;
-
-    for (size_t i = 0; i < t->count; i++) {
-        struct tail_item *item = &t->items[i];
-        struct tail_record rec;
-        int r = item_read(t, item, &rec);
-
-        salvage_progress(t->s, "reading the metadata log", i, t->count);
-        if (r == -ENOMEM)
-            return r;
-        if (r < 0)
-            continue;
-        item->is_whole = true;
-        item->continues = rec.continues;
-        item->after = rec.after;
-        item->upto = rec.upto;
-        item->time_ns = record_time_ns(&rec);
-    }
-    for (size_t i = 0; i < t->count; i++)
-        if (salvage_history_has(t->s, t->items[i].session, &t->items[i].id, t->items[i].time_ns))
-            t->items[kept++] = t->items[i];
-    t->count = kept;
-    if (t->count > 0)
-        qsort(t->items, t->count, sizeof(*t->items), item_slot_cmp);
-    return 0;
-}
-
-/* ---- which records belong to the copy ---- */
-
-static void trust(struct tail *t, uint64_t session, bool *ret_more)
-{
-    for (size_t i = 0; i < t->count; i++)
-        if (t->items[i].session == session && !t->items[i].is_trusted)
-            *ret_more = t->items[i].is_trusted = true;
-}
-
-static int trust_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                      size_t value_len)
-{
-    struct tail *t = arg;
     struct ns_session session;
-    bool more = false;
 
     if (key_len != 1 + 8 || ns_record_decode(NS_T_SESSION, value, value_len, &session) < 0)
         return 0;
     if ((session.mount & NS_MOUNT_TAIL) != 0)
-        trust(t, ns_key_get_u64(key, 0), &more);
+        session_trust(arg, ns_key_get_u64(key, 0), lineage_owner(session.pid, session.inc));
     return 0;
 }
 
-/* Select the records of sessions that are open in the copy, and of those that continue them. */
-static int items_trust(struct tail *t)
+static bool continues_trusted(const struct tail *t, const struct salvage_record *record,
+                              bool must_adjoin)
 {
-    struct ns_key sessions = ns_key(NS_T_SESSION);
-    int r = ns_read_prefix(t->s->rebuild.ns, &sessions, trust_item, t);
-    bool more = true;
+    for (size_t i = 0; record->continues != 0 && i < t->count; i++) {
+        const bool adjoins = t->records[i].is_whole && t->records[i].upto == record->after;
 
-    while (r == 0 && more) {
-        more = false;
-        for (size_t i = 0; i < t->count; i++)
-            for (size_t k = 0;
-                 t->items[i].continues != 0 && !t->items[i].is_trusted && k < t->count; k++)
-                if (t->items[k].is_trusted && t->items[k].session == t->items[i].continues) {
-                    trust(t, t->items[i].session, &more);
-                    break;
-                }
+        if (t->is_trusted[i] && t->records[i].session == record->continues &&
+            (adjoins || !must_adjoin))
+            return true;
+    }
+    return false;
+}
+
+static int records_trust(struct tail *t)
+{
+    const struct ns_key sessions = ns_key(NS_T_SESSION);
+    const bool has_twins = salvage_block_has_twins(t->s, t->s->history.block);
+    const int r = ns_read_prefix(t->s->rebuild.ns, &sessions, open_session_item, t);
+    bool has_more = r == 0;
+
+    while (has_more) {
+        has_more = false;
+        for (size_t i = 0; i < t->count; i++) {
+            if (t->is_trusted[i] || !continues_trusted(t, &t->records[i], has_twins))
+                continue;
+            session_trust(t, t->records[i].session, owner_of(&t->records[i]));
+            has_more |= t->is_trusted[i];
+        }
+    }
+    return r;
+}
+
+static bool goes_by_run(const struct tail *t, const struct salvage_record *record)
+{
+    return record->has_run && !t->ignores_runs;
+}
+
+static int spans_select(struct tail *t)
+{
+    const struct log_spans *all = &t->s->log.spans;
+    int r = 0;
+
+    for (size_t i = 0; r == 0 && i < all->count; i++) {
+        struct log_span span = all->at[i];
+        struct salvage_record *record = &t->records[span.record];
+
+        if (salvage_block(record->session) != t->s->history.block)
+            continue;
+        if (!goes_by_run(t, record) && !t->is_trusted[span.record])
+            continue;
+        record->is_used |= !goes_by_run(t, record);
+        if (t->ignores_runs) {
+            span.run = LINEAGE_RUN_ANY;
+            span.begins_run = false;
+        }
+        r = log_spans_add(&t->spans, &span);
     }
     return r;
 }
@@ -201,57 +134,62 @@ static int entry_apply(struct tail *t, struct ns_apply *apply, const struct tail
     return 0;
 }
 
-static int record_apply(struct tail *t, struct ns_apply *apply, const struct tail_item *item)
+static int record_apply(struct tail *t, struct ns_apply *apply, struct salvage_record *record,
+                        uint64_t upto)
 {
     struct tail_record rec;
     struct tail_entry e;
     struct vs_rd rd;
-    int r = item_read(t, item, &rec);
+    int r = salvage_log_read(t->s, record, t->bytes, &rec);
 
     if (r < 0)
         return r;
     rd = vs_rd_init(rec.entries, rec.entries_len);
-    while (r == 0 && tail_entry_next(&rd, &e) > 0)
+    while (r == 0 && t->slot < upto && tail_entry_next(&rd, &e) > 0)
         if (e.slot > t->slot)
             r = entry_apply(t, apply, &e);
-    t->s->result->tail_records++;
-    t->s->log_session = item->session;
+    t->s->result->tail_records += upto == record->upto;
+    t->s->log_session = record->session;
+    record->is_applied |= t->slot == record->upto;
     return r;
 }
 
-/* Say whether no record has the slots before this one, and report that. */
-static bool say_gap(struct tail *t, const struct tail_item *item)
+/* Report a gap before a record that names no run. salvage_log_report_unused() does so for the
+ * others, because they may belong to a history that is not loaded yet. Returns whether there is a
+ * gap of either kind. */
+static bool gap_report(struct tail *t)
 {
-    if (item->after <= t->slot)
-        return false;
-    salvage_say(
-        t->s, SALVAGE_LOST,
-        "the journal's slots %llu to %llu are on none of these nodes: small files, folders, "
-        "renames and removals after slot %llu are missing; give all available nodes",
-        (unsigned long long)t->slot + 1, (unsigned long long)item->after,
-        (unsigned long long)t->slot);
-    return true;
+    uint64_t reached = 0;
+    bool has_gap = false;
+
+    for (size_t i = 0; i < t->tree.count; i++)
+        if (t->tree.at[i].last > reached)
+            reached = t->tree.at[i].last;
+    for (const struct log_span *span = t->spans.at; span < t->spans.at + t->spans.count; span++) {
+        if (span->first <= reached + 1)
+            continue;
+        has_gap = true;
+        if (!goes_by_run(t, &t->records[span->record])) {
+            salvage_log_report_gap(t->s, reached, span->first);
+            break;
+        }
+    }
+    return has_gap;
 }
 
 /* Report the newest record if it is incomplete: its write was interrupted, or too few of its
  * fragments are left. */
-static void say_torn(struct tail *t)
+static void torn_report(struct tail *t)
 {
-    const struct tail_item *torn = NULL;
-    uint64_t newest = 0, whole = 0;
+    const struct salvage_record *newest = NULL;
 
-    for (size_t i = 0; i < t->count; i++)
-        if (t->items[i].is_trusted && t->items[i].session > newest)
-            newest = t->items[i].session;
-    for (size_t i = 0; i < t->count; i++)
-        if (t->items[i].session == newest && t->items[i].is_whole &&
-            vs_id_seq(&t->items[i].id) > whole)
-            whole = vs_id_seq(&t->items[i].id);
-    for (size_t i = 0; i < t->count; i++)
-        if (t->items[i].session == newest && !t->items[i].is_whole &&
-            vs_id_seq(&t->items[i].id) > whole)
-            torn = &t->items[i];
-    if (torn != NULL && newest != 0)
+    for (size_t i = 0; i < t->count; i++) {
+        const struct salvage_record *record = &t->records[i];
+
+        if (t->is_trusted[i] && (newest == NULL || vs_id_seq(&record->id) > vs_id_seq(&newest->id)))
+            newest = record;
+    }
+    if (newest != NULL && !newest->is_whole)
         salvage_say(t->s, SALVAGE_LOST,
                     "the newest record of the journal is incomplete on these nodes: small files, "
                     "folders, renames and removals after slot %llu are missing",
@@ -277,50 +215,64 @@ static int failure_report(struct tail *t, int r)
     return 0;
 }
 
-static int tail_apply(struct tail *t, struct ns_apply *apply)
+static int path_apply(struct tail *t, struct ns_apply *apply)
 {
-    bool gap = false;
+    struct salvage_history *h = &t->s->history;
+    const struct log_branch *tip = log_tree_tip(&t->tree, h->tip);
     int r = 0;
 
-    for (size_t i = 0; r == 0 && !gap && i < t->count; i++) {
-        const struct tail_item *item = &t->items[i];
+    h->has_more_tips = log_tree_tip(&t->tree, h->tip + 1) != NULL;
+    for (size_t i = 0; r == 0 && tip != NULL && i < t->spans.count; i++) {
+        const struct log_span *span = &t->spans.at[i];
+        const uint64_t upto = log_tree_advance(&t->tree, tip, span, t->slot);
 
-        if (!item->is_whole || !item->is_trusted || item->upto <= t->slot)
-            continue;
-        salvage_progress(t->s, "applying the metadata log", i, t->count);
-        gap = say_gap(t, item);
-        if (!gap)
-            r = record_apply(t, apply, item);
+        salvage_progress(t->s, "applying the metadata log", i, t->spans.count);
+        if (upto > t->slot)
+            r = record_apply(t, apply, &t->records[span->record], upto);
     }
-    if (r == 0 && !gap)
-        say_torn(t);
-    return r < 0 ? failure_report(t, r) : 0;
+    if (r < 0)
+        return failure_report(t, r);
+    if (h->tip == 0 && !gap_report(t))
+        torn_report(t);
+    return 0;
 }
 
 int salvage_tail_apply(struct salvage *s)
 {
-    struct tail t = { .s = s };
+    VS_AUTO_FREE uint8_t *bytes = malloc(MF_CHUNK_BYTES_MAX);
+    VS_AUTO_FREE bool *is_trusted = calloc(s->log.count + 1, sizeof(*is_trusted));
+    struct tail t = { .s = s,
+                      .records = s->log.records,
+                      .count = s->log.count,
+                      .is_trusted = is_trusted,
+                      .ignores_runs = s->fallback.was_rejected && !s->is_temporary,
+                      .bytes = bytes };
+    const struct ns_key key = ns_key(NS_T_STATE);
     struct ns_apply *apply = NULL;
+    struct ns_state state;
     int r;
 
     s->result->as_of_ns = s->result->copy_ns;
     if (!s->result->has_copy)
         return 0;
-    t.bytes = malloc(MF_CHUNK_BYTES_MAX);
-    r = t.bytes != NULL ? items_find(&t) : -ENOMEM;
+    if (bytes == NULL || is_trusted == NULL)
+        return -ENOMEM;
+    r = ns_read_record(s->rebuild.ns, &key, NULL, &state);
     if (r == 0)
-        r = items_read(&t);
+        r = records_trust(&t);
     if (r == 0)
-        r = items_trust(&t);
+        r = spans_select(&t);
+    if (r == 0)
+        r = log_tree_build(&t.tree, &t.spans, (struct stamp){ state.run, state.slot });
     if (r == 0)
         r = ns_apply_new(&apply, s->rebuild.ns);
     if (r == 0) {
-        t.slot = ns_apply_slot(apply);
-        r = tail_apply(&t, apply);
+        t.slot = state.slot;
+        r = path_apply(&t, apply);
     }
     s->result->tail_slot = t.slot;
     ns_apply_free(apply);
-    free(t.bytes);
-    free(t.items);
+    free(t.spans.at);
+    free(t.tree.at);
     return r;
 }

@@ -49,6 +49,8 @@ FRAGMENT_MAX = 16 << 20
 CHUNK, SEGMENT = 1, 2  # types of ids
 ROOT_INODE, SNAPSHOT_INODE, LOG_INODE = 1, 3, 4
 HISTORY_SESSIONS = 1 << 32  # Each restore or salvage takes its session numbers from a higher block of this size.
+RUN_ENTRY = 28
+NODES_OF_A_WRITE = 2  # A change may be on so few nodes, if the others were down.
 UNNAMED_FOLDER = b"vstack-unnamed"
 INCOMPLETE_SUFFIX = b".vstack-incomplete"
 PROGRESS_S = 5
@@ -734,6 +736,16 @@ class LogRecord(NamedTuple):
     upto: int
     entries: dict[int, bytes]
     effects: dict[int, bytes] | None
+    run: int | None = None  # of the slot `after`
+
+    def runs(self) -> dict[int, int]:
+        """Return the run of the slot `after` and of each later one, if the record names runs."""
+        if self.run is None:
+            return {}
+        runs = {self.after: self.run}
+        for slot, entry in self.entries.items():
+            runs[slot] = Fields(entry, 30).number(8) if entry[1:2] == bytes([RUN_ENTRY]) else runs[slot - 1]
+        return runs
 
 
 class Snapshot(NamedTuple):
@@ -863,7 +875,7 @@ class Metadata:
             self.report.problem(f"a list of names cannot be read, because {error}; give all disks")
             return
         self.pairs, self.time_ns = self.snapshot.pairs, self.snapshot.time_ns
-        require_format(self.pairs[b"A"][0], 3, "the metadata")
+        require_format(self.pairs[b"A"][0], 4, "the metadata")
         self.next_session, next_sequence = struct.unpack_from("<QQ", self.pairs[b"A"], 41)
         self.open_sessions = {session for session, _, _ in table(self.pairs, b"S")}
         reserved = (int.from_bytes(first, "big") for _, first, _ in table(self.pairs, b"Q"))
@@ -887,11 +899,12 @@ class Metadata:
         """A record that cannot be read has no slots, and an `upto` of -1."""
         def verify(stored: bytes) -> LogRecord:
             data = self.contents.decrypted(id_, stored, self.contents.key is not None)
-            version, fields = unseal(data, b"VSTL", 2, "the metadata log")
+            version, fields = unseal(data, b"VSTL", 3, "the metadata log")
             continues, after, upto = struct.unpack("<16xQQQ", fields.raw(40))
+            run, has_effects = (fields.number(8), fields.number(1) == 1) if version == 3 else (None, version == 2)
             entries = by_slot(fields.blob())
-            effects = by_slot(fields.blob()) if version == 2 else None if any(entries.values()) else {}
-            return LogRecord(id_, session or 0, continues, after, upto, entries, effects)
+            effects = by_slot(fields.blob()) if has_effects else None if any(entries.values()) else {}
+            return LogRecord(id_, session or 0, continues, after, upto, entries, effects, run)
 
         self.report.progress("reading the latest changes")
         if (session := self.log_session_of(id_)) is None:
@@ -930,11 +943,29 @@ class Metadata:
             else:
                 self.pairs.pop(key, None)
 
+    def one_history(self, start: dict[int, int], records: list[LogRecord]) -> list[LogRecord]:
+        """After a rollback, two runs have used the same slots. Cut each record where it contradicts a newer one."""
+        runs, kept, has_other_history = dict(start), [], False
+        for record in sorted(records, key=lambda record: sequence_of(record.id), reverse=True):
+            parting = next((slot for slot, run in record.runs().items() if runs.setdefault(slot, run) != run), None)
+            has_other_history |= parting is not None
+            if parting is None or parting > record.after:
+                kept.append(record if parting is None else record._replace(upto=parting - 1))
+        if has_other_history:
+            self.report.problem("these disks have two histories of the library, and only one is read; "
+                                "`vstackfs recover` merges them")
+        return kept
+
     def follow_log(self, snapshot: Snapshot) -> None:
-        records, slot = self.log_records(snapshot), snapshot.slot
+        state, slot = self.pairs[b"A"], snapshot.slot
+        run = Fields(state, len(state) - 16).number(8) if state[0] >= 4 else None
+        records = self.one_history({} if run is None else {slot: run}, self.log_records(snapshot))
         for record in sorted(records, key=lambda record: record.after):
-            while record.effects is not None and record.after <= slot < record.upto:
+            runs = record.runs()
+            continues_run = run is None or runs.get(slot, run) == run
+            while continues_run and record.effects is not None and record.after <= slot < record.upto:
                 slot += 1
+                run = runs.get(slot)
                 self.apply(record.entries.get(slot, b""), record.effects.get(slot, b""))
         newest = max(records, key=lambda record: sequence_of(record.id), default=None)
         if any(record.after <= slot < record.upto for record in records):
@@ -958,7 +989,10 @@ class Metadata:
                 self.report.note(f"node {printable(name)} is a bucket, which only V-Stack can read")
             else:
                 missing.append(printable(name))
-        if len(missing) > snapshot.parity:
+        # Those that were given may have been down while the others took writes. That is assumed unless they are a
+        # majority, and no more are missing than the library was made to survive.
+        may_have_gone_on = len(missing) >= max(NODES_OF_A_WRITE, len(given))
+        if len(missing) > snapshot.parity or may_have_gone_on:
             self.report.problem(f"the disks {', '.join(missing)} are missing, and may have later changes")
         if b"K" in self.pairs:
             self.report.note("the metadata was restored or salvaged; `vstackfs recover` may find more files")
@@ -1017,7 +1051,7 @@ class Tree:
     def inode(self, number: int) -> Inode:
         key = number.to_bytes(8, "big")
         fields = Fields(self.pairs.get(b"I" + key, b""))
-        require_format(fields.number(1), 1, "an inode")
+        require_format(fields.number(1), 2, "an inode")
         mode, uid, gid, size = struct.unpack("<12xIII8xQ28x", fields.raw(68))
         mtime_ns = fields.time_ns()
         flags, kind = struct.unpack("<48xIB", fields.raw(53))

@@ -6,7 +6,7 @@
 #   recover_refused PATTERN [ARGUMENT...]   exit code 1 with this message, and no file has changed
 #   on_terminal ANSWER COMMAND...     types ANSWER at the question, and prints the screen
 #   mount_as_advised                  runs the command that the report names
-#   salvage_as_advised [ARGUMENT...]  runs the salvage that `recover` offers during a deletion hold
+#   recover_merges [ARGUMENT...]      `recover --yes` merges, and has nothing to do a second time
 . "$(dirname "${BASH_SOURCE[0]}")/doc_lib.sh"
 export VSTACK_CONFIG_DIR=$WORK/etc
 REPORT=$WORK/report.json
@@ -41,10 +41,11 @@ mount_as_advised() {
     is_mounted
 }
 
-salvage_as_advised() {
-    local remedy
-    remedy=$(vs recover "$@" </dev/null | grep '^  vstackfs salvage ')
-    timeout "$PATIENCE_S" bash -c "$remedy" </dev/null
+recover_merges() {
+    recover --yes "$@"
+    reports .action merge
+    recover --yes "$@"
+    reports .action none
 }
 
 settle_and_unmount() {

@@ -10,6 +10,7 @@ import copy_operations as copies
 import damage_operations as damage
 import disk_operations as disks
 import file_operations as files
+import fork_operations as forks
 import mirror_operations as mirrors
 import process_operations as processes
 import recovery_operations as recovery
@@ -99,6 +100,7 @@ TABLE = [
     (rollback.put_back_metadata, 'rollback', 8),
     (rollback.empty_metadata, 'rollback', 1),
     (rollback.drill, 'rollback', 2),
+    (forks.fork_histories, 'forks', 2),
     (files.download, 'downloads', 6),
     (files.await_repack, 'downloads', 2),
 ]
@@ -111,8 +113,9 @@ SIXTH_GROUPS = ('acls',)  # Half of those seeds also have these.
 SEVENTH_GROUPS = ('rollback',)
 TWELFTH_GROUPS = ('mirrors', 'holds')
 SLOW_GROUPS = ('downloads',)  # These wait for a timer, so only every 24th seed has them.
-SAMPLED_GROUPS = [group for group in GROUPS
-                  if group not in THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS + SLOW_GROUPS]
+FORK_GROUPS = ('forks',)
+SAMPLED_GROUPS = [group for group in GROUPS if group not in
+                  THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS + SLOW_GROUPS + FORK_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):
@@ -132,6 +135,8 @@ def sequence(seed, length, groups=(), without=()):
         chosen.update(TWELFTH_GROUPS)
     if seed % 24 == 4:
         chosen.update(SLOW_GROUPS)
+    if seed % 28 == 27:
+        chosen.update(FORK_GROUPS)
     rows = [(function.__name__, weight) for function, group, weight in TABLE
             if group in chosen and function.__name__ not in without]
     names = dice.choices([name for name, _ in rows], [weight for _, weight in rows], k=length)

@@ -26,55 +26,53 @@ static bool is_for_setup(const struct cli_args *a)
     return a->data == NULL || data_path_same(a->data, local.data);
 }
 
-static bool confirm_setup(void *arg)
+static int ask_consent(const struct cli_args *a, char why[VS_WHY_BYTES])
 {
-    const struct cli_args *a = ((const struct salvage_view *)arg)->cli;
+    if (a->yes || a->dry_run)
+        return 0;
+    if (!cli_can_ask() || a->json)
+        return vs_explain(-ECANCELED, why, "to carry out this plan, add --yes" RECOVER_UNCHANGED);
+    return cli_confirm() ? 0 : vs_explain(-ECANCELED, why, "not confirmed" RECOVER_UNCHANGED);
+}
 
-    if (a->yes || a->dry_run || !cli_can_ask())
-        return true;
-    puts("All metadata replicas will be replaced, and the nodes and mounts restarted.");
-    return cli_confirm();
+static int confirm_setup(void *arg, const struct recover_plan *plan, char why[VS_WHY_BYTES])
+{
+    struct recover *rec = vs_container_of(arg, struct recover, view);
+
+    rec->action = plan->action;
+    recover_show_plan(rec, plan);
+    if (!rec->cli->json)
+        puts("  Replace all metadata replicas, and restart the nodes and mounts.");
+    /* A script needs no --yes here if the library is down anyway. */
+    if (plan->action == RECOVER_SALVAGE && !cli_can_ask())
+        return 0;
+    return ask_consent(rec->cli, why);
 }
 
 static int run_setup(struct recover *rec)
 {
     const struct cli_args *a = rec->cli;
-    const struct recover_request request = { .lost = a->rest,
-                                             .lost_count = (unsigned)a->rest_count,
-                                             .disks = a->disks,
-                                             .disk_count = a->disk_count,
-                                             .key_file = a->key_file,
-                                             .is_full = a->full_scan,
-                                             .dry_run = a->dry_run,
-                                             .force = a->force,
-                                             .backup = a->backup,
-                                             .report = salvage_view_event,
-                                             .progress = salvage_view_progress,
-                                             .confirm = confirm_setup,
-                                             .report_arg = &rec->view };
     /* Its steps print to standard output, which --json needs for itself. */
     VS_AUTO_FD int out = a->json ? fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0) : -1;
     int r;
 
-    if (a->keep_metadata)
-        return recover_fail(rec, -EINVAL,
-                            "--keep is not available in a cluster from vstackfs setup");
     if (out >= 0)
         (void)dup2(STDERR_FILENO, STDOUT_FILENO);
-    r = setup_recover(&request, &rec->result, rec->why);
+    r = setup_recover(&rec->options, &rec->result, rec->why);
     salvage_view_clear(&rec->view);
     fflush(stdout);
     if (out >= 0)
         (void)dup2(out, STDOUT_FILENO);
-    vs_json_set_text(rec->report, "action", r == -EALREADY ? "none" : "salvage");
+    if (vs_json_get(rec->report, "action") == NULL) /* It has ended before the plan. */
+        vs_json_set_text(rec->report, "action", r == -EALREADY ? "none" : "salvage");
     if (r == -EALREADY && a->rest_count == 0) { /* Whoever names a lost machine is mistaken. */
         if (!a->json)
             puts(rec->why);
         return 0;
     }
-    rec->has_result = r == 0;
+    rec->has_result = r == 0 && rec->action != RECOVER_KEEP;
     rec->is_changed = (r == 0 && !a->dry_run) || r == -ETIMEDOUT;
-    if (r == 0 && !a->json)
+    if (rec->has_result && !a->json)
         salvage_view_print(&rec->view, &rec->result);
     return r;
 }
@@ -159,6 +157,8 @@ static void survey_close(struct recover *rec)
     rec->lock_fd = CLI_LOCK_NONE;
     rec->is_cluster = false;
     rec->ahead = NULL;
+    for (unsigned i = 0; i < rec->meta_count; i++)
+        recover_meta_close(&rec->metas[i]);
     rec->meta_count = rec->member_count = rec->node_count = 0;
     memset(rec->metas, 0, sizeof(rec->metas));
 }
@@ -190,7 +190,7 @@ static int make_plan(struct recover *rec)
 {
     const char *given = rec->cli->dir != NULL ? rec->cli->dir : rec->cli->data;
     char own[RECOVER_DIR_BYTES];
-    bool has_lost_replica = false;
+    struct recover_findings found;
     int r = survey(rec, given);
 
     if (r == 0 && given == NULL && find_own_directory(rec, own)) {
@@ -201,9 +201,10 @@ static int make_plan(struct recover *rec)
         r = recover_compare(rec);
     if (r < 0)
         return r;
+    found = (struct recover_findings){ .state = rec->state, .is_behind = rec->is_behind };
     for (unsigned i = 0; i < rec->meta_count; i++)
-        has_lost_replica = has_lost_replica || rec->metas[i].state != RECOVER_CURRENT;
-    r = recover_choose_action(rec->state, has_lost_replica, rec->cli->keep_metadata);
+        found.has_lost_replica |= rec->metas[i].state != RECOVER_CURRENT;
+    r = recover_choose_action(&found, rec->options.keep);
     if (r < 0)
         return recover_fail(
             rec, r, "%.300s has no usable metadata of this library; leave out --keep", rec->data);
@@ -273,15 +274,12 @@ static int lock_new_data(struct recover *rec)
 static int carry_out(struct recover *rec)
 {
     const struct cli_args *a = rec->cli;
-    const bool needs_consent = !a->yes && !a->dry_run;
     int r = rec->action == RECOVER_REPLACE ? 0 : check_rebuild(rec);
 
+    if (r == 0)
+        r = ask_consent(a, rec->why);
     if (r < 0)
         return r;
-    if (needs_consent && (!cli_can_ask() || a->json))
-        return recover_fail(rec, -ECANCELED, "to carry out this plan, add --yes" RECOVER_UNCHANGED);
-    if (needs_consent && !cli_confirm())
-        return recover_fail(rec, -ECANCELED, "not confirmed" RECOVER_UNCHANGED);
     if (rec->action == RECOVER_REPLACE)
         return a->dry_run ? 0 : recover_replace(rec);
     if (!a->dry_run && rec->metas[0].id == 0 && rec->lock_fd < 0)
@@ -295,12 +293,16 @@ static int run_local(struct recover *rec)
 
     if (r < 0)
         return r;
-    recover_show_plan(rec);
+    recover_show_findings(rec);
+    recover_show_plan(rec, &(struct recover_plan){ .state = rec->state,
+                                                   .action = rec->action,
+                                                   .node_count = rec->node_count,
+                                                   .data = rec->data });
     if (rec->action != RECOVER_NOTHING)
         r = carry_out(rec);
     if (r != 0 || rec->cli->dry_run)
         return r;
-    if (rec->action == RECOVER_SALVAGE)
+    if (rec->has_result)
         recover_show_absent_nodes(rec);
     recover_show_next_command(rec);
     return 0;
@@ -345,6 +347,20 @@ int cli_recover(struct cli_args *a)
     rec->lock_fd = CLI_LOCK_NONE;
     rec->report = vs_json_object();
     rec->view = (struct salvage_view){ .cli = a, .told = vs_json_array() };
+    rec->options = (struct recover_options){ .lost = a->rest,
+                                             .lost_count = (unsigned)a->rest_count,
+                                             .disks = a->disks,
+                                             .disk_count = a->disk_count,
+                                             .key_file = a->key_file,
+                                             .is_full = a->full_scan,
+                                             .dry_run = a->dry_run,
+                                             .force = a->force,
+                                             .keep = a->keep_metadata,
+                                             .backup = a->backup,
+                                             .report = salvage_view_event,
+                                             .progress = salvage_view_progress,
+                                             .confirm = confirm_setup,
+                                             .arg = &rec->view };
     code = report(rec, is_for_setup(a) ? run_setup(rec) : run_local(rec));
     survey_close(rec);
     vs_json_free(rec->view.told);

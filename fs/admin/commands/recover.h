@@ -1,4 +1,5 @@
-/* vstackfs recover: makes a library mountable whose metadata is missing, damaged or old.
+/* vstackfs recover: makes a library mountable whose metadata is missing, damaged or old,
+ * and adds what the nodes have of other histories.
  *
  * Happy path: the settings name the data directory; the present metadata is read from a shadow;
  * nodes are searched, and compared with it; the plan is shown and confirmed; new metadata is built
@@ -11,10 +12,12 @@
 #define VS_FS_ADMIN_COMMANDS_RECOVER_H
 
 #include "fs/admin/cluster/cluster_run.h"
-#include "fs/admin/commands/recover_choice.h"
 #include "fs/admin/commands/salvage.h"
+#include "fs/admin/setup/recover_plan.h"
 #include "fs/admin/setup/units.h"
 #include "meta/model/fence_state.h"
+#include "meta/model/lineage.h"
+#include "meta/model/salvage_mark.h"
 #include "meta/model/schema.h"
 #include "meta/rescue/node_search.h"
 
@@ -36,6 +39,10 @@ struct recover_meta {
     struct fence_state fence;
     struct vs_id snapshot; /* its first chunk; zero if there is none, or in one of several */
     bool is_encrypted, has_files, has_deletion_hold;
+    bool may_lack_changes;  /* see history_may_lack_changes() */
+    struct lineage lineage; /* the owner closes it */
+    struct salvage_mark mark;
+    struct vs_buf machine; /* its MACHINE_RECORD_XATTR; the owner closes it */
 };
 
 /* What mount.conf says, if it is about the data directory. The texts point into `options`. */
@@ -49,6 +56,7 @@ struct recover_unit {
 
 struct recover {
     const struct cli_args *cli;
+    struct recover_options options;
     char data[RECOVER_DIR_BYTES]; /* absolute; the data directory, or that of the cluster */
     struct recover_unit unit;
     bool is_cluster; /* `cluster` is open */
@@ -70,11 +78,12 @@ struct recover {
     enum recover_state state;
     const struct found_node *ahead; /* has changes that the metadata lacks; or NULL */
     bool is_unconfirmed; /* It is not old, but no node has its snapshot: a mount is read-only. */
+    bool is_behind;      /* see struct recover_findings */
     enum recover_action action;
 
     struct salvage_view view;
     struct salvage_result result;
-    bool has_result, is_changed;
+    bool has_result, is_changed, has_former_machine;
     struct vs_json *report; /* for --json */
     char why[VS_WHY_BYTES];
 };
@@ -95,7 +104,8 @@ bool recover_data_has(const struct recover *rec, const char *name);
 /* Read m->dir without changing it, and `members` if those are unknown. Readable metadata is
  * RECOVER_CURRENT until recover_compare(). An error is no evidence of damage. */
 int recover_read_meta(struct recover *rec, struct recover_meta *m);
-/* Compare the metadata with the nodes, and set `state` and `ahead`. */
+void recover_meta_close(struct recover_meta *m);
+/* Compare the metadata with the nodes, and set `state`, `ahead` and `is_behind`. */
 int recover_compare(struct recover *rec);
 
 /* ---- recover_find.c ---- */
@@ -111,13 +121,15 @@ const struct found_node *recover_member_node(const struct recover *rec,
 
 /* ---- recover_build.c: the actions ---- */
 
-int recover_rebuild(struct recover *rec); /* RECOVER_SALVAGE, also as a dry run, and RECOVER_KEEP */
 int recover_replace(struct recover *rec);
+int recover_rebuild(struct recover *rec); /* any other action, also as a dry run */
 
 /* ---- recover_view.c: these print, or with --json add to `report` ---- */
 
 void recover_show_libraries(struct recover *rec);
-void recover_show_plan(struct recover *rec);
+/* Show the library, its nodes and its metadata. */
+void recover_show_findings(struct recover *rec);
+void recover_show_plan(struct recover *rec, const struct recover_plan *plan);
 /* For use after a rebuild: without metadata, the plan cannot know which nodes are absent. */
 void recover_show_absent_nodes(const struct recover *rec);
 void recover_show_next_command(struct recover *rec);

@@ -8,11 +8,11 @@
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/recover.h"
 #include "fs/admin/setup/directory.h"
+#include "fs/admin/setup/machine_record.h"
 #include "fs/mount/start/read_only.h"
 #include "meta/names/store.h"
 #include "meta/replica/replica.h"
 #include "meta/report/connection.h"
-#include "meta/rescue/backup.h"
 #include "meta/rescue/history_mark.h"
 #include "meta/rescue/rebuild.h"
 #include "meta/rescue/restore_nodes.h"
@@ -58,41 +58,7 @@ static int set_aside(struct recover *rec, const char *path, struct vs_json *list
 
 /* ---- backup and restore ---- */
 
-static int write_backup(void *arg, const void *bytes, size_t len)
-{
-    return fd_write_all(*(int *)arg, bytes, len);
-}
-
-/* A later salvage adds the changes that are newer than the backup's time, so that time must not be
- * later than the metadata's last change. Its snapshot is not. */
-static int64_t snapshot_time_ns(struct meta_client *meta)
-{
-    struct meta_req q = { .op = META_GETATTR, .ino = NS_INO_COPY };
-
-    return meta_call(meta, &q) == 0 ? q.attr.mtime.s * VS_NS_PER_S : 1;
-}
-
-/* Returns the descriptor of a file without a name. `made_ns` 0: the time of the snapshot. */
-static int back_up(struct recover *rec, struct meta_client *meta, int64_t made_ns)
-{
-    struct meta_backup_result result;
-    char path[CLI_PATH_BYTES];
-    int fd, r;
-
-    recover_path(rec, "recover.XXXXXX", path);
-    fd = mkostemp(path, O_CLOEXEC);
-    if (fd < 0)
-        return -errno;
-    (void)unlink(path);
-    r = meta_backup(meta, false, made_ns != 0 ? made_ns : snapshot_time_ns(meta), write_backup, &fd,
-                    &result);
-    if (r == 0)
-        return fd;
-    close(fd);
-    return r;
-}
-
-static int back_up_directory(struct recover *rec, const char *dir, int64_t made_ns)
+static int back_up_directory(struct recover *rec, const char *dir, struct recover_backup *ret)
 {
     char shadow[SHADOW_PATH_BYTES];
     const struct meta_replica_config config = { .dir = shadow, .clock = &vs_clock_system };
@@ -102,7 +68,7 @@ static int back_up_directory(struct recover *rec, const char *dir, int64_t made_
     if (r == 0)
         r = meta_replica_alone(&meta, &config);
     if (r == 0) {
-        r = back_up(rec, meta, made_ns);
+        r = recover_backup_make(meta, rec->data, ret);
         meta_client_stop(meta);
     }
     shadow_remove(shadow);
@@ -110,7 +76,7 @@ static int back_up_directory(struct recover *rec, const char *dir, int64_t made_
 }
 
 /* Only a majority of the replicas has all registers. */
-static int back_up_replicas(struct recover *rec)
+static int back_up_replicas(struct recover *rec, struct recover_backup *ret)
 {
     struct meta_connection replicas;
     int r = cluster_run_start(&rec->cluster, true, rec->why);
@@ -119,24 +85,28 @@ static int back_up_replicas(struct recover *rec)
         rec->why[0] = '\0';
         r = meta_connection_open(&replicas, &rec->cluster.file, rec->cluster.path);
         if (r == 0)
-            r = back_up(rec, replicas.meta, 0);
+            r = recover_backup_make(replicas.meta, rec->data, ret);
         meta_connection_close(&replicas);
     }
     cluster_run_undo(&rec->cluster);
     return r;
 }
 
-/* Takes the result of a backup. */
-static int restore_all(struct recover *rec, int backup)
+static int back_up_present(struct recover *rec, struct recover_backup *ret)
 {
-    VS_AUTO_FD int fd = backup;
-    char path[32], into[CLI_PATH_BYTES];
-    struct meta_restored restored;
-    int r = backup < 0 ? backup : 0;
+    if (rec->meta_count == 1)
+        return back_up_directory(rec, rec->metas[0].dir, ret);
+    return back_up_replicas(rec, ret);
+}
 
-    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+static int restore_all(struct recover *rec, const struct recover_backup *backup)
+{
+    char into[CLI_PATH_BYTES];
+    struct meta_restored restored;
+    int r = 0;
+
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) {
-        const struct meta_restore_config config = { .path = path,
+        const struct meta_restore_config config = { .path = backup->path,
                                                     .into = staged_dir(&rec->metas[i], into),
                                                     .id = rec->metas[i].id };
 
@@ -155,22 +125,11 @@ static const char *old_metadata(const struct recover *rec)
     return NULL;
 }
 
-static int salvage(struct recover *rec, const char *into)
+static int salvage(struct recover *rec, const char *into, const struct recover_backup *present)
 {
     VS_AUTO_FREE const char **places = calloc(rec->node_count, sizeof(*places));
-    struct key_source key = { .file = rec->cli->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
-    const struct salvage_config config = { .dirs = places,
-                                           .dir_count = rec->node_count,
-                                           .into = into,
-                                           .id = rec->metas[0].id,
-                                           .is_full = rec->cli->full_scan,
-                                           .dry_run = rec->cli->dry_run,
-                                           .key_source = &key,
-                                           .base_backup = rec->cli->backup,
-                                           .base_meta = old_metadata(rec),
-                                           .say = salvage_view_event,
-                                           .progress = salvage_view_progress,
-                                           .arg = &rec->view };
+    struct key_source key = { .file = rec->options.key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
+    struct salvage_config config = recover_salvage_config(&rec->options, present);
     int r;
 
     if (places == NULL)
@@ -179,6 +138,12 @@ static int salvage(struct recover *rec, const char *into)
         key.file = rec->unit.key_file;
     for (unsigned i = 0; i < rec->node_count; i++)
         places[i] = rec->nodes[i]->path;
+    config.dirs = places;
+    config.dir_count = rec->node_count;
+    config.into = into;
+    config.id = rec->metas[0].id;
+    config.key_source = &key;
+    config.base_meta = old_metadata(rec);
     r = salvage_run(&config, &rec->result, rec->why);
     salvage_view_clear(&rec->view);
     key_source_wipe(&key);
@@ -188,21 +153,22 @@ static int salvage(struct recover *rec, const char *into)
     return r;
 }
 
-static int salvage_all(struct recover *rec)
+static int salvage_all(struct recover *rec, const struct recover_backup *present)
 {
+    struct recover_backup salvaged = { .fd = -1 };
     char dir[CLI_PATH_BYTES];
-    int r = salvage(rec, staged_dir(&rec->metas[0], dir));
+    int r = salvage(rec, staged_dir(&rec->metas[0], dir), present);
 
-    if (r == 0 && rec->result.lost > 0 && !rec->cli->force)
-        return recover_fail(rec, -ENODATA,
-                            "%llu losses. Mount the missing disks, or give them with --disk; to "
-                            "accept the losses, add --force" RECOVER_UNCHANGED,
-                            (unsigned long long)rec->result.lost);
+    if (r == 0)
+        r = recover_check_losses(&rec->options, &rec->result, rec->why);
     if (r < 0 || rec->meta_count == 1)
         return r;
-    r = back_up_directory(rec, dir, rec->result.as_of_ns);
+    r = back_up_directory(rec, dir, &salvaged);
     discard_staged(&rec->metas[0]);
-    return restore_all(rec, r);
+    if (r == 0)
+        r = restore_all(rec, &salvaged);
+    recover_backup_close(&salvaged);
+    return r;
 }
 
 /* ---- installing ---- */
@@ -220,7 +186,7 @@ static int adapt_staged(struct recover *rec, const struct recover_meta *m)
     r = meta_rebuild_drop(store.kv, &members);
     if (r == 0 && !rec->is_cluster)
         r = restore_nodes_record(store.kv, dir, rec->nodes, rec->node_count);
-    if (r == 0 && rec->action == RECOVER_SALVAGE) /* Replicas get it through a restore. */
+    if (r == 0 && rec->action != RECOVER_KEEP) /* Replicas get it through a restore. */
         r = history_mark_salvaged(store.kv);
     if (r == 0)
         r = kv_flush(store.kv);
@@ -273,6 +239,20 @@ static int set_aside_leftovers(struct recover *rec, struct vs_json *list)
     return r;
 }
 
+/* The first mount will replace the record by that of this machine, so setup needs a copy. */
+static int leave_machine_record(struct recover *rec, const struct vs_buf *record)
+{
+    char path[CLI_PATH_BYTES];
+
+    if (rec->is_cluster || record->len == 0 || getuid() != 0 || !machine_is_unconfigured())
+        return 0;
+    rec->has_former_machine = true;
+    if (recover_data_has(rec, MACHINE_RECORD_FILE))
+        return 0;
+    return text_file_save_bytes(recover_path(rec, MACHINE_RECORD_FILE, path), record->data,
+                                record->len, 0600);
+}
+
 static int sync_parent(const char *dir)
 {
     VS_AUTO_FD int own = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -285,7 +265,7 @@ static int sync_parent(const char *dir)
 static int install(struct recover *rec, struct vs_json *list)
 {
     char path[CLI_PATH_BYTES];
-    struct recover_meta staged = rec->metas[0];
+    struct recover_meta staged = { .id = rec->metas[0].id };
     int r;
 
     snprintf(staged.dir, sizeof(staged.dir), "%.2060s", staged_dir(&rec->metas[0], path));
@@ -297,6 +277,9 @@ static int install(struct recover *rec, struct vs_json *list)
         r = rec->is_cluster ? update_cluster_nodes(rec) : set_aside_leftovers(rec, list);
     if (r == 0 && staged.is_encrypted && staged.id == 0) /* The mount then asks for the key. */
         r = text_file_save(recover_path(rec, "encrypted", path), "", 0600);
+    if (r == 0)
+        r = leave_machine_record(rec, &staged.machine);
+    recover_meta_close(&staged);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
         r = set_aside(rec, rec->metas[i].dir, list);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) {
@@ -311,14 +294,12 @@ static int install(struct recover *rec, struct vs_json *list)
 
 static int build(struct recover *rec)
 {
-    int r;
+    struct recover_backup present = { .fd = -1 };
+    int r = rec->action != RECOVER_SALVAGE ? back_up_present(rec, &present) : 0;
 
-    if (rec->action == RECOVER_SALVAGE)
-        r = salvage_all(rec);
-    else if (rec->meta_count == 1)
-        r = restore_all(rec, back_up_directory(rec, rec->metas[0].dir, 0));
-    else
-        r = restore_all(rec, back_up_replicas(rec));
+    if (r == 0)
+        r = rec->action == RECOVER_KEEP ? restore_all(rec, &present) : salvage_all(rec, &present);
+    recover_backup_close(&present);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
         r = adapt_staged(rec, &rec->metas[i]);
     for (unsigned i = 0; r < 0 && i < rec->meta_count; i++)
@@ -331,13 +312,18 @@ static int build(struct recover *rec)
 
 int recover_rebuild(struct recover *rec)
 {
+    const struct recover_backup none = { .fd = -1 };
     char path[CLI_PATH_BYTES];
     struct vs_json *list;
     int r = 0;
 
-    VS_ASSERT(rec->state != RECOVER_CURRENT && rec->node_count > 0);
-    if (rec->cli->dry_run)
-        return rec->action == RECOVER_KEEP ? 0 : salvage(rec, recover_path(rec, "dry-run", path));
+    VS_ASSERT((rec->state == RECOVER_CURRENT) == (rec->action == RECOVER_MERGE));
+    VS_ASSERT(rec->node_count > 0);
+    if (rec->options.dry_run && rec->action == RECOVER_KEEP)
+        return 0;
+    if (rec->options
+            .dry_run) /* A backup would start the replicas, and their log is on the nodes. */
+        return salvage(rec, recover_path(rec, "dry-run", path), &none);
     if (rec->is_cluster)
         r = cluster_run_stop(&rec->cluster, rec->why);
     list = vs_json_array();

@@ -3,6 +3,7 @@
  * Opening metadata writes, so a shadow of it is opened (fs/mount/start/read_only.h). */
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/recover.h"
+#include "fs/admin/setup/machine_record.h"
 #include "fs/admin/setup/survey.h"
 #include "fs/mount/start/read_only.h"
 #include "meta/acceptor/codec.h"
@@ -12,6 +13,7 @@
 #include "meta/model/trash.h"
 #include "meta/names/apply.h"
 #include "meta/names/read.h"
+#include "meta/names/runs.h"
 #include "meta/names/store.h"
 #include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
@@ -90,7 +92,8 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
                           .nodes = rec->members,
                           .nodes_max = NS_NODE_NUMBER_MAX };
     const struct ns_key key = ns_key(NS_T_STATE);
-    struct history_mark mark;
+    const struct ns_key machine =
+        ns_key_named(NS_T_XATTR, NS_INO_ROOT, MACHINE_RECORD_XATTR, strlen(MACHINE_RECORD_XATTR));
     struct trash_state trash;
     struct ns_state state;
     int r = ns_read_record(ns, &key, NULL, &state);
@@ -100,10 +103,16 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
     if (r == 0)
         r = read_trash_state(ns, &trash);
     if (r == 0)
-        r = history_mark_read(ns, &mark);
+        r = ns_runs_read(ns, &m->lineage);
+    if (r == 0)
+        r = ns_runs_read_mark(ns, &m->mark);
+    if (r == 0)
+        r = history_has_hold(ns);
     if (r < 0)
         return r;
     m->has_deletion_hold = r > 0;
+    m->may_lack_changes = history_may_lack_changes(ns) != 0;
+    (void)kv_get(ns, machine.b, machine.len, &m->machine); /* Most libraries have none. */
     m->library = state.cluster;
     m->is_encrypted = state.encrypted;
     m->has_files = state.files + state.symlinks + state.chunks + trash.files > 0 ||
@@ -181,6 +190,12 @@ int recover_read_meta(struct recover *rec, struct recover_meta *m)
     return 0;
 }
 
+void recover_meta_close(struct recover_meta *m)
+{
+    lineage_close(&m->lineage);
+    vs_buf_close(&m->machine);
+}
+
 /* ---- comparing ---- */
 
 static int open_read_only(const struct found_node *node, struct chunk_store **ret, char *why)
@@ -204,70 +219,102 @@ static int open_read_only(const struct found_node *node, struct chunk_store **re
     return r < 0 ? r : sb_store_open(ret, &disk, NULL);
 }
 
-/* As for a mount, a node that cannot be read is no evidence. */
-static int find_ahead(struct recover *rec, const struct fence_state *fence)
+static uint64_t examined_seq_of(const struct recover *rec, const struct recover_meta *m,
+                                const struct found_node *node)
 {
-    const struct vs_id *snapshot = &rec->metas[0].snapshot;
+    for (unsigned i = 0; i < rec->member_count; i++)
+        if (recover_member_node(rec, &rec->members[i]) == node)
+            return salvage_mark_examined(&m->mark, rec->members[i].node);
+    return 0;
+}
+
+/* 1: the node has ids that are ahead; 0: it has none; or a negative code. Sets `ahead` also for
+ * foreign ids. */
+static int compare_node(struct recover *rec, const struct recover_meta *m,
+                        const struct found_node *node)
+{
+    bool has_foreign = false;
+    const struct fence_search search = { .limit = fence_limit(&m->fence),
+                                         .lineage = &m->lineage,
+                                         .examined_seq = examined_seq_of(rec, m, node),
+                                         .ret_has_foreign = &has_foreign };
+    struct chunk_store *store = NULL;
+    char why[VS_WHY_BYTES];
+    uint64_t seq;
+    int r = open_read_only(node, &store, why);
+
+    if (r == 0)
+        r = fence_find_ahead(store, &search, &seq);
+    if (r == 0 && rec->is_unconfirmed && fence_find_chunk(store, &m->snapshot, false) == 1)
+        rec->is_unconfirmed = false;
+    chunk_store_stop(store);
+    if (r == 1 || (has_foreign && rec->ahead == NULL))
+        rec->ahead = node;
+    return r;
+}
+
+/* The same for all nodes. As for a mount, one that cannot be read is no evidence. */
+static int compare_nodes(struct recover *rec, const struct recover_meta *m)
+{
     bool has_checked = false;
     int r = -ENOENT;
 
-    rec->is_unconfirmed = fence->mode == FENCE_ARMED && !vs_id_is_zero(snapshot);
-    for (unsigned i = 0; rec->ahead == NULL && i < rec->node_count; i++) {
-        struct chunk_store *store = NULL;
-        char why[VS_WHY_BYTES];
-
-        r = open_read_only(rec->nodes[i], &store, why);
-        if (r == 0)
-            r = fence_is_current(fence, store);
-        if (r == 1 && rec->is_unconfirmed && fence_find_chunk(store, snapshot, false) == 1)
-            rec->is_unconfirmed = false;
-        chunk_store_stop(store);
+    rec->is_unconfirmed = m->fence.mode == FENCE_ARMED && !vs_id_is_zero(&m->snapshot);
+    for (unsigned i = 0; r != 1 && i < rec->node_count; i++) {
+        r = compare_node(rec, m, rec->nodes[i]);
         has_checked = has_checked || r >= 0;
-        if (r == 0)
-            rec->ahead = rec->nodes[i];
     }
     if (has_checked)
-        return 0;
+        return r == 1;
     return recover_fail(rec, r, "no node can be compared with the metadata: %s" RECOVER_UNCHANGED,
                         vs_err_text(r));
+}
+
+/* Their leader compares the nodes. */
+static int are_running_replicas_old(struct recover *rec)
+{
+    struct surveyed_metadata present;
+    const int r = survey_metadata(&rec->cluster.file, rec->cluster.path, &present);
+
+    if (r < 0)
+        return recover_fail(rec, r,
+                            "the replicas run, but do not respond: %s; first run: "
+                            "vstackfs down --dir %.300s",
+                            vs_err_text(r), rec->data);
+    rec->is_behind = present.is_behind;
+    return present.is_rejected;
 }
 
 /* 1: the readable metadata is old; 0: it is current, or there is none. */
 static int is_metadata_old(struct recover *rec)
 {
-    const struct fence_state *newest = NULL;
+    const struct recover_meta *newest = NULL;
     unsigned running = 0;
     int r;
 
-    for (unsigned i = 0; i < rec->meta_count; i++) {
-        const struct recover_meta *m = &rec->metas[i];
-
+    for (const struct recover_meta *m = rec->metas; m < rec->metas + rec->meta_count; m++) {
         if (m->state != RECOVER_CURRENT)
             continue;
         if (m->fence.mode == FENCE_REJECTED)
             return 1;
         running += m->is_running;
-        if (newest == NULL || m->fence.next_seq > newest->next_seq)
-            newest = &m->fence;
+        if (newest == NULL || m->fence.next_seq > newest->fence.next_seq)
+            newest = m;
     }
-    if (running > rec->meta_count / 2) { /* Their leader compares the nodes. */
-        r = survey_is_rejected(&rec->cluster.file, rec->cluster.path);
-        if (r < 0)
-            return recover_fail(rec, r,
-                                "the replicas run, but do not respond: %s; first run: "
-                                "vstackfs down --dir %.300s",
-                                vs_err_text(r), rec->data);
-        return r;
-    }
+    if (running > rec->meta_count / 2)
+        return are_running_replicas_old(rec);
     if (running > 0 || newest == NULL)
         return 0;
-    if (newest->mode == FENCE_RESTORED && rec->cli->keep_metadata)
+    if (newest->fence.mode == FENCE_RESTORED && rec->options.keep)
         return 0; /* It is already what --keep would make of it. */
-    r = find_ahead(rec, newest);
-    if (r < 0)
+    r = compare_nodes(rec, newest);
+    if (r != 0)
         return r;
+    if (fence_is_deferred(&newest->fence)) /* It has no change of its own to merge into. */
+        return rec->ahead != NULL;
+    rec->is_behind = rec->ahead != NULL || newest->may_lack_changes;
     /* Only the user knows whether the nodes with the snapshot are gone for good. */
-    return rec->ahead != NULL || (rec->is_unconfirmed && rec->cli->keep_metadata);
+    return rec->is_unconfirmed && rec->options.keep;
 }
 
 /* A replica that was restored or salvaged by itself says nothing about the others. */

@@ -73,22 +73,6 @@ static void unit_take_option(struct recover_unit *u, const char *name, const cha
         u->bucket.size = value;
 }
 
-/* Split the next word off, with quotes as systemd reads them in $OPTIONS. NULL: there is none. */
-static char *next_word(char **rest)
-{
-    char *word = *rest + strspn(*rest, " \t\r\n");
-    const char *ends = " \t\r\n";
-
-    if (*word == '\0')
-        return NULL;
-    if (*word == '"' || *word == '\'')
-        ends = *word++ == '"' ? "\"" : "'";
-    *rest = word + strcspn(word, ends);
-    if (**rest != '\0')
-        *(*rest)++ = '\0';
-    return word;
-}
-
 static void unit_read(struct recover_unit *u, const char *conf)
 {
     const char *previous = "";
@@ -97,7 +81,7 @@ static void unit_read(struct recover_unit *u, const char *conf)
     u->has_data = true;
     (void)unit_setting(conf, "MOUNTPOINT", u->mountpoint);
     (void)unit_setting(conf, "OPTIONS", u->options);
-    while ((word = next_word(&rest)) != NULL) {
+    while ((word = unit_next_word(&rest)) != NULL) {
         char *equals = strchr(word, '=');
 
         if (strncmp(word, "--", 2) == 0 && equals != NULL) {

@@ -147,11 +147,12 @@ static void show_metadata(struct recover *rec)
         vs_json_add(list, j);
     }
     vs_json_set(rec->report, "replicas", list);
-    vs_json_set_text(rec->report, "metadata", state_names[rec->state]);
     if (rec->ahead != NULL)
         show(rec, "%s has changes that the metadata lacks.", rec->ahead->path);
     else if (rec->is_unconfirmed)
         show(rec, "None of these nodes has the snapshot of the metadata, so it may be old.");
+    else if (rec->is_behind)
+        show(rec, "The nodes may have changes that the metadata lacks.");
     else if (rec->state == RECOVER_OLD)
         show(rec, "The metadata was refused, because a node has changes that it lacks.");
 }
@@ -173,99 +174,73 @@ static void add_key_option(const struct recover *rec, FILE *f)
         add_option(f, "--key-file", key_file);
 }
 
-/* It names every node, so it can be too long for show(). */
-static void show_salvage_command(const struct recover *rec)
+void recover_show_findings(struct recover *rec)
 {
-    VS_AUTO_FREE char *command = NULL;
-    size_t len;
-    FILE *f = open_memstream(&command, &len);
+    char id[VS_ID_TEXT_BYTES];
 
-    if (f == NULL)
-        return;
-    fputs("  vstackfs salvage", f);
-    for (unsigned i = 0; i < rec->node_count; i++)
-        add_option(f, "--from", rec->nodes[i]->path);
-    add_key_option(rec, f);
-    add_option(f, "--into", rec->metas[0].dir);
-    fputs(" --set-aside", f);
-    if (fclose(f) != 0 || rec->cli->json)
-        return;
-    cli_print_escaped(command);
-    putchar('\n');
+    vs_id_to_text(&rec->library, id);
+    show(rec, "Library %s", id);
+    vs_json_set_text(rec->report, "library", id);
+    show_nodes(rec);
+    show_unreadable(rec);
+    show_metadata(rec);
+    show_libraries(rec, &rec->library);
+    vs_json_set_bool(rec->report, "unconfirmed", rec->is_unconfirmed && rec->ahead == NULL);
 }
 
-/* Metadata from a restore, or from a recovery without some disks, is current although it lacks
- * files. Their fragments stay on the nodes until the deletion hold is released. */
-static void show_current(const struct recover *rec)
+static void show_no_action(const struct recover *rec)
 {
-    bool may_have_hold = false;
-
-    for (unsigned i = 0; i < rec->meta_count; i++) /* A running replica was not read. */
-        may_have_hold |= rec->metas[i].has_deletion_hold || rec->metas[i].is_running;
-    if (!may_have_hold) {
+    if (rec->is_unconfirmed)
+        show(rec, "The library mounts read-only until the other disks are back. If they are gone "
+                  "for good, add --keep.");
+    else if (rec->is_behind)
+        show(rec, "The metadata is kept as it is. To add the other changes, leave out --keep.");
+    else
         show(rec, "The metadata is current: there is nothing to recover.");
-        return;
-    }
-    show(rec, "The metadata is current, so it is not rebuilt.");
-    show(rec, "If files are missing since a recovery or restore, keep the deletion hold: they may "
-              "still be on the nodes.");
-    if (rec->is_cluster) {
-        show(rec, "See \"Try another remedy\" in docs/operations/RECOVERY.md.");
-        return;
-    }
-    show(rec, "To bring them back, check that all your disks are listed as found, and run:");
-    show_salvage_command(rec);
 }
 
-static void show_rebuild(const struct recover *rec)
+static void show_rebuild(const struct recover *rec, const struct recover_plan *plan)
 {
-    bool has_old = false;
+    const char *plural = plan->node_count == 1 ? "" : "s";
+    bool has_old = plan->state != RECOVER_MISSING;
 
-    show(rec, "Plan:");
-    if (rec->action == RECOVER_SALVAGE)
-        show(rec, "  Rebuild the metadata from %u node%s, for %s.", rec->node_count,
-             rec->node_count == 1 ? "" : "s", rec->data);
+    if (plan->action == RECOVER_SALVAGE)
+        show(rec, "  Rebuild the metadata from %u node%s, for %s.", plan->node_count, plural,
+             plan->data);
+    else if (plan->action == RECOVER_MERGE)
+        show(rec, "  Add the changes on %u node%s to the present metadata. No file is removed.",
+             plan->node_count, plural);
     else
         show(rec, "  Continue with the old metadata. Newer files stay on the nodes without names.");
     for (unsigned i = 0; i < rec->meta_count; i++)
         has_old = has_old || rec->metas[i].state != RECOVER_MISSING;
-    if (rec->state == RECOVER_EMPTY)
+    if (plan->state == RECOVER_EMPTY)
         show(rec, "  Set aside the empty library that is there now.");
     else if (has_old)
         show(rec, "  Set the present metadata aside.");
     show(rec, "  Begin a deletion hold. Nothing on the nodes is changed.");
 }
 
-void recover_show_plan(struct recover *rec)
+void recover_show_plan(struct recover *rec, const struct recover_plan *plan)
 {
-    static const char *const actions[] = { [RECOVER_NOTHING] = "none",
-                                           [RECOVER_REPLACE] = "replace",
-                                           [RECOVER_SALVAGE] = "salvage",
-                                           [RECOVER_KEEP] = "keep" };
-    char id[VS_ID_TEXT_BYTES];
+    static const char *const actions[] = {
+        [RECOVER_NOTHING] = "none", [RECOVER_REPLACE] = "replace", [RECOVER_SALVAGE] = "salvage",
+        [RECOVER_KEEP] = "keep",    [RECOVER_MERGE] = "merge",
+    };
 
-    vs_id_to_text(&rec->library, id);
-    show(rec, "Library %s", id);
-    vs_json_set_text(rec->report, "library", id);
-    vs_json_set_text(rec->report, "data", rec->data);
-    vs_json_set_text(rec->report, "action", actions[rec->action]);
-    show_nodes(rec);
-    show_unreadable(rec);
-    show_metadata(rec);
-    show_libraries(rec, &rec->library);
-    vs_json_set_bool(rec->report, "unconfirmed", rec->is_unconfirmed && rec->ahead == NULL);
-    if (rec->action == RECOVER_NOTHING && rec->is_unconfirmed)
-        show(rec, "The library mounts read-only until the other disks are back. If they are gone "
-                  "for good, add --keep.");
-    else if (rec->action == RECOVER_NOTHING)
-        show_current(rec);
-    else if (rec->action == RECOVER_REPLACE)
-        show(rec, "Plan:");
-    else
-        show_rebuild(rec);
-    if (rec->action == RECOVER_REPLACE)
+    vs_json_set_text(rec->report, "data", plan->data);
+    vs_json_set_text(rec->report, "metadata", state_names[plan->state]);
+    vs_json_set_text(rec->report, "action", actions[plan->action]);
+    if (plan->action == RECOVER_NOTHING) {
+        show_no_action(rec);
+        return;
+    }
+    show(rec, "Plan:");
+    if (plan->action == RECOVER_REPLACE)
         show(rec,
              "  Replace each replica that is not current by a new one, which copies the others.");
+    else
+        show_rebuild(rec, plan);
 }
 
 /* ---- the result, and the next command ---- */
@@ -373,9 +348,12 @@ void recover_show_next_command(struct recover *rec)
              conf);
     next = suits_unit && stale == NULL && !lacks_key ? "systemctl enable --now vstackfs" : command;
     vs_json_set_text(rec->report, "next", next);
-    show(rec, "To mount the library, run:");
+    if (rec->has_former_machine)
+        show(rec, "vstackfs setup mounts the library with the settings of its former machine.");
+    show(rec,
+         rec->has_former_machine ? "To mount it without them, run:" : "To mount the library, run:");
     show(rec, "  %s", next);
-    if (rec->action == RECOVER_SALVAGE || rec->action == RECOVER_KEEP)
+    if (rec->action != RECOVER_NOTHING && rec->action != RECOVER_REPLACE)
         show(rec, "Nothing is deleted from the nodes until you have checked the library and run "
                   "vstackfs gc --yes.");
 }

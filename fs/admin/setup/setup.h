@@ -15,7 +15,7 @@
 #include "common/base/err.h"
 #include "common/cluster/invitation.h"
 #include "fs/admin/setup/list.h"
-#include "meta/rescue/salvage.h"
+#include "fs/admin/setup/recover_plan.h"
 
 /* NULL means that the user gave none. */
 struct setup_request {
@@ -35,27 +35,11 @@ int setup_first(const struct setup_request *request, char why[VS_WHY_BYTES]);
 int setup_join(const struct setup_request *request, struct invitation *invitation,
                char why[VS_WHY_BYTES]);
 
-struct recover_request {
-    const char *const *lost; /* the machines and nodes that may be silent */
-    unsigned lost_count;
-    const char *const *disks; /* directories of nodes that were moved here from a lost machine */
-    unsigned disk_count;
-    const char *key_file; /* default: that of the mount, or the terminal */
-    bool is_full;         /* see salvage_config */
-    bool dry_run;
-    bool force;         /* go ahead although the salvage reports losses */
-    const char *backup; /* see salvage_config.base_backup */
-    salvage_say_fn *report;
-    void (*progress)(void *arg, const struct salvage_progress *p);
-    /* Called once, when the checks have passed and the plan is printed. False: -ECANCELED. */
-    bool (*confirm)(void *arg);
-    void *report_arg; /* of these three functions */
-};
-
-/* Salvage one replica from the nodes, and make the cluster use it instead of all others. -EALREADY:
- * they have a quorum; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA:
- * there are losses. After these errors nothing has changed. */
-int setup_recover(const struct recover_request *request, struct salvage_result *result,
+/* Salvage one replica from the nodes, and make the cluster use it instead of all others. `disks`
+ * are nodes that were moved here from a lost machine. -EALREADY: they have a quorum, and lack
+ * nothing; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA: there are losses.
+ * After these errors nothing has changed. */
+int setup_recover(const struct recover_options *options, struct salvage_result *result,
                   char why[VS_WHY_BYTES]);
 
 #endif

@@ -78,7 +78,9 @@ struct recovery_source {
 };
 
 struct recovery {
-    const struct recover_request *request;
+    const struct recover_options *options;
+    struct recover_plan plan;
+    uint64_t next_seq; /* of the present metadata, when the plan was made */
     struct key_source key;
     struct recovery_source sources[CLUSTER_NODES_MAX];
     unsigned source_count;
@@ -90,7 +92,7 @@ struct recovery {
     struct machine_list salvaged_list; /* the one in the rebuilt metadata */
 };
 
-/* Salvage `dir` from the sources, and read `salvaged_list`. A dry run only sets `result`. */
+/* Build `dir` as the plan says, and read `salvaged_list`. A dry run only sets `result`. */
 int setup_rebuild(struct setup *s, struct recovery *rec);
 void setup_rebuild_discard(struct recovery *rec);
 

@@ -10,6 +10,8 @@
 #include "meta/kv/kv.h"
 #include "meta/model/schema.h"
 #include "meta/replica/replica.h"
+#include "meta/report/connection.h"
+#include "meta/rescue/restore.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -80,27 +82,57 @@ static int finish_directory(struct setup *s, struct recovery *rec)
     return r;
 }
 
-int setup_rebuild(struct setup *s, struct recovery *rec)
+static int back_up_present(struct setup *s, struct recover_backup *ret)
 {
-    const struct recover_request *q = rec->request;
+    char path[MACHINE_PATH_BYTES];
+    struct meta_connection replicas;
+    int r = meta_connection_open(&replicas, &s->file, machine_config_path(path, "cluster.json"));
+
+    if (r == 0)
+        r = recover_backup_make(replicas.meta, s->local.data, ret);
+    meta_connection_close(&replicas);
+    if (r < 0)
+        return setup_fail(s, r, "cannot back up the present metadata: %s; nothing was changed",
+                          vs_err_text(r));
+    return 0;
+}
+
+static int salvage(struct setup *s, struct recovery *rec, const struct recover_backup *present)
+{
+    struct salvage_config config = recover_salvage_config(rec->options, present);
     const char *places[CLUSTER_NODES_MAX];
-    const struct salvage_config config = { .dirs = places,
-                                           .dir_count = rec->source_count,
-                                           .into = rec->dir,
-                                           .id = (uint16_t)rec->replica,
-                                           .is_full = q->is_full,
-                                           .dry_run = q->dry_run,
-                                           .key_source = &rec->key,
-                                           .base_backup = q->backup,
-                                           .say = q->report,
-                                           .progress = q->progress,
-                                           .arg = q->report_arg };
-    int r;
 
     for (unsigned i = 0; i < rec->source_count; i++)
         places[i] = rec->sources[i].place;
-    r = salvage_run(&config, rec->result, s->why);
-    rec->has_directory = r == 0 && !q->dry_run;
+    config.dirs = places;
+    config.dir_count = rec->source_count;
+    config.into = rec->dir;
+    config.id = (uint16_t)rec->replica;
+    config.key_source = &rec->key;
+    return salvage_run(&config, rec->result, s->why);
+}
+
+static int restore(struct setup *s, const struct recovery *rec,
+                   const struct recover_backup *present)
+{
+    const struct meta_restore_config config = { .path = present->path,
+                                                .into = rec->dir,
+                                                .id = (uint16_t)rec->replica };
+    struct meta_restored restored;
+
+    return rec->options->dry_run ? 0 : meta_restore(&config, &restored, s->why);
+}
+
+int setup_rebuild(struct setup *s, struct recovery *rec)
+{
+    const enum recover_action action = rec->plan.action;
+    struct recover_backup present = { .fd = -1 };
+    int r = action != RECOVER_SALVAGE ? back_up_present(s, &present) : 0;
+
+    if (r == 0)
+        r = action == RECOVER_KEEP ? restore(s, rec, &present) : salvage(s, rec, &present);
+    recover_backup_close(&present);
+    rec->has_directory = r == 0 && !rec->options->dry_run;
     return rec->has_directory ? finish_directory(s, rec) : r;
 }
 

@@ -26,7 +26,7 @@
 
 /* ---- evidence ---- */
 
-static bool is_named(const struct recover_request *q, const char *name)
+static bool is_named(const struct recover_options *q, const char *name)
 {
     for (unsigned i = 0; i < q->lost_count; i++)
         if (strcmp(q->lost[i], name) == 0)
@@ -34,7 +34,7 @@ static bool is_named(const struct recover_request *q, const char *name)
     return false;
 }
 
-static int check_names(struct setup *s, const struct recover_request *q)
+static int check_names(struct setup *s, const struct recover_options *q)
 {
     for (unsigned i = 0; i < q->lost_count; i++)
         if (machine_list_find(&s->list, q->lost[i]) == NULL &&
@@ -49,39 +49,58 @@ static int fail_survey(struct setup *s, int err)
     return setup_fail(s, err, "cannot ask the machines: %s" UNCHANGED, vs_err_text(err));
 }
 
-/* Replicas that were rolled back together have a quorum, but their metadata is of no use. */
-static bool is_rejected(const struct setup *s)
+/* Set `plan` and `next_seq` by what replicas with a quorum say. Those that were rolled back
+ * together have one, too. */
+static int choose_action(struct setup *s, struct recovery *rec, bool has_majority)
 {
+    struct recover_findings found = { .state = has_majority ? RECOVER_CURRENT : RECOVER_MISSING };
+    struct surveyed_metadata present = { .next_seq = 0 };
     char path[MACHINE_PATH_BYTES];
+    int r;
 
-    return survey_is_rejected(&s->file, machine_config_path(path, "cluster.json")) == 1;
+    if (has_majority) /* If they do not respond, they may only be electing their leader. */
+        (void)survey_metadata(&s->file, machine_config_path(path, "cluster.json"), &present);
+    if (present.is_rejected)
+        found.state = RECOVER_OLD;
+    found.is_behind = present.is_behind;
+    r = recover_choose_action(&found, rec->options->keep);
+    if (r < 0)
+        return setup_fail(s, r, "the replicas have no metadata to keep; leave out --keep");
+    if (r == RECOVER_NOTHING)
+        return setup_fail(s, -EALREADY,
+                          "the metadata is not lost: its replicas have a quorum; see vstackfs "
+                          "status" UNCHANGED);
+    rec->plan = (struct recover_plan){ .state = found.state,
+                                       .action = (enum recover_action)r,
+                                       .data = s->local.data };
+    rec->next_seq = present.next_seq;
+    return 0;
 }
 
-/* Silence does not prove that a replica is lost, so the user must name its machine. */
-static int check_replicas(struct setup *s, const struct recover_request *q)
+/* Make the plan. Silence does not prove that a replica is lost, so the user must name its
+ * machine. */
+static int check_replicas(struct setup *s, struct recovery *rec)
 {
     struct surveyed_replica replicas[MACHINES_MAX];
     const struct machine *unnamed = NULL;
     unsigned responding = 0, listed = machine_list_replica_count(&s->list);
+    bool has_quorum = false;
     int r = survey_replicas(&s->list, &s->file.cluster, replicas);
 
     if (r < 0)
         return fail_survey(s, r);
     for (unsigned i = 0; i < s->list.machine_count; i++) {
         const struct machine *m = &s->list.machines[i];
+        const bool is_silent = m->replica != 0 && replicas[i].id == 0;
 
         responding += replicas[i].id != 0;
-        /* A majority that responds may only be electing its leader. */
-        if ((replicas[i].has_quorum || responding > listed / 2) && !is_rejected(s))
-            return setup_fail(s, -EALREADY,
-                              "the metadata is not lost: replica %u on %s has a quorum; see "
-                              "vstackfs status" UNCHANGED ". If files are missing since a "
-                              "recovery, keep the deletion hold, and see \"Try another remedy\" in "
-                              "docs/operations/RECOVERY.md",
-                              replicas[i].id, m->name);
-        if (unnamed == NULL && m->replica != 0 && replicas[i].id == 0 && !is_named(q, m->name))
+        has_quorum |= replicas[i].has_quorum;
+        if (unnamed == NULL && is_silent && !is_named(rec->options, m->name))
             unnamed = m;
     }
+    r = choose_action(s, rec, has_quorum || responding > listed / 2);
+    if (r < 0)
+        return r;
     if (unnamed == NULL)
         return 0;
     return setup_fail(s, -VS_EDOWN,
@@ -145,8 +164,8 @@ static int choose_sources(struct setup *s, struct recovery *rec)
             machine_disk_url(&s->list, disk, source.place);
         if (source.is_moved || responds[i])
             rec->sources[rec->source_count++] = source;
-        else if (disk->error[0] == '\0' && !is_named(rec->request, disk->id) &&
-                 !is_named(rec->request, disk->machine))
+        else if (disk->error[0] == '\0' && !is_named(rec->options, disk->id) &&
+                 !is_named(rec->options, disk->machine))
             return setup_fail(s, -VS_EDOWN,
                               "node %s on %s does not respond, and may hold the newest changes. "
                               "Start it; if it is lost, add %s to this command" UNCHANGED,
@@ -193,7 +212,7 @@ static int choose_replica(struct setup *s, struct recovery *rec)
 
 static int salvage_once(struct setup *s, struct recovery *rec)
 {
-    int r = check_replicas(s, rec->request);
+    int r = check_replicas(s, rec);
 
     if (r == 0)
         r = choose_sources(s, rec);
@@ -203,10 +222,11 @@ static int salvage_once(struct setup *s, struct recovery *rec)
         return r;
     printf("Rebuilding the metadata from %u of %u nodes\n", rec->source_count, s->list.disk_count);
     fflush(stdout);
-    if (!rec->is_confirmed && !rec->request->confirm(rec->request->report_arg))
-        return setup_fail(s, -ECANCELED, "not confirmed" UNCHANGED);
-    rec->is_confirmed = true;
-    return setup_rebuild(s, rec);
+    rec->plan.node_count = rec->source_count;
+    if (!rec->is_confirmed)
+        r = rec->options->confirm(rec->options->arg, &rec->plan, s->why);
+    rec->is_confirmed = r == 0;
+    return r < 0 ? r : setup_rebuild(s, rec);
 }
 
 /* A machine that was off may not know all nodes and replica ids. Then the salvaged list does. */
@@ -223,16 +243,24 @@ static int salvage_newest(struct setup *s, struct recovery *rec)
     return r;
 }
 
-static int check_result(struct setup *s, const struct recovery *rec)
+static int check_result(struct setup *s, struct recovery *rec)
 {
+    const struct recover_plan planned = rec->plan;
+    const uint64_t next_seq = rec->next_seq;
     int r = check_sources_remain(s, rec);
 
-    if (r == 0 && rec->result->lost > 0 && !rec->request->force)
-        return setup_fail(s, -ENODATA,
-                          "%llu losses: see above. Bring missing nodes back, or give their disks "
-                          "with --disk; to accept the losses, add --force" UNCHANGED,
-                          (unsigned long long)rec->result->lost);
-    return r < 0 ? r : check_replicas(s, rec->request); /* The salvage may have taken days. */
+    if (r == 0)
+        r = recover_check_losses(rec->options, rec->result, s->why);
+    if (r == 0)
+        r = check_replicas(s, rec); /* The salvage may have taken days. */
+    if (r < 0)
+        return r;
+    /* The new replica would lack what the mounts have done since the backup. */
+    if (rec->plan.action != planned.action || rec->next_seq != next_seq)
+        return setup_fail(s, -EBUSY,
+                          "the library has changed meanwhile; stop the unit " MOUNT_UNIT " on all "
+                          "machines, and run this command again" UNCHANGED);
+    return 0;
 }
 
 static int supersede_replicas(struct setup *s, const struct recovery *rec)
@@ -330,7 +358,7 @@ static int start_cluster(struct setup *s, struct recovery *rec)
 
 /* ---- the command ---- */
 
-static int check_machine(struct setup *s, const struct recover_request *q)
+static int check_machine(struct setup *s, const struct recover_options *q)
 {
     int r;
 
@@ -348,14 +376,14 @@ static int check_machine(struct setup *s, const struct recover_request *q)
 
 static int recover(struct setup *s, struct recovery *rec)
 {
-    int r = check_machine(s, rec->request);
+    int r = check_machine(s, rec->options);
 
-    rec->key.file = rec->request->key_file != NULL ? rec->request->key_file : setup_mount_key(s);
+    rec->key.file = rec->options->key_file != NULL ? rec->options->key_file : setup_mount_key(s);
     rec->key.may_ask = isatty(STDIN_FILENO) == 1;
     if (r == 0)
         r = salvage_newest(s, rec);
     key_source_wipe(&rec->key);
-    if (r < 0 || rec->request->dry_run)
+    if (r < 0 || rec->options->dry_run)
         return r;
     r = check_result(s, rec);
     if (r == 0)
@@ -368,11 +396,11 @@ static int recover(struct setup *s, struct recovery *rec)
     return start_cluster(s, rec);
 }
 
-int setup_recover(const struct recover_request *request, struct salvage_result *result,
+int setup_recover(const struct recover_options *options, struct salvage_result *result,
                   char why[VS_WHY_BYTES])
 {
-    const struct setup_request as_setup = { .disks = request->disks,
-                                            .disk_count = request->disk_count,
+    const struct setup_request as_setup = { .disks = options->disks,
+                                            .disk_count = options->disk_count,
                                             .no_mount = true };
     VS_AUTO_FREE struct recovery *rec = calloc(1, sizeof(*rec));
     struct setup *s;
@@ -381,7 +409,7 @@ int setup_recover(const struct recover_request *request, struct salvage_result *
     if (rec == NULL)
         return vs_explain(-ENOMEM, why, "out of memory");
     vs_log_set_level(VS_LOG_WARN); /* The steps that it shares with the agent log their progress. */
-    rec->request = request;
+    rec->options = options;
     rec->result = result;
     r = setup_new(&s, &as_setup, NULL, why);
     if (r == 0)

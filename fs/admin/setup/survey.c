@@ -94,7 +94,8 @@ int survey_nodes(const struct machine_list *list, const struct vs_id *cluster,
     return r;
 }
 
-int survey_is_rejected(const struct cluster_json *file, const char *path)
+int survey_metadata(const struct cluster_json *file, const char *path,
+                    struct surveyed_metadata *ret)
 {
     struct fence_state fence = { .mode = FENCE_UNARMED };
     struct meta_connection replicas;
@@ -102,8 +103,13 @@ int survey_is_rejected(const struct cluster_json *file, const char *path)
 
     if (r == 0)
         r = fence_client_read(replicas.meta, &fence);
+    if (r == 0)
+        r = fence_client_is_behind(replicas.meta);
     meta_connection_close(&replicas);
     if (r < 0 && r != -EOPNOTSUPP) /* Replicas of version 1.0 have no fence. */
         return r;
-    return fence.mode == FENCE_REJECTED;
+    *ret = (struct surveyed_metadata){ .is_rejected = fence.mode == FENCE_REJECTED,
+                                       .is_behind = r == 1,
+                                       .next_seq = fence.next_seq };
+    return 0;
 }

@@ -18,8 +18,15 @@ int survey_replicas(const struct machine_list *list, const struct vs_id *cluster
 /* ret[i] is whether the node of list->disks[i] serves reads. The same errors. */
 int survey_nodes(const struct machine_list *list, const struct vs_id *cluster,
                  bool ret[CLUSTER_NODES_MAX]);
-/* Ask the replicas of a cluster.json whether the fence has rejected their metadata as older than a
- * node. 1: it has; 0: it has not; -VS_EDOWN: they have no quorum. */
-int survey_is_rejected(const struct cluster_json *file, const char *path);
+
+struct surveyed_metadata {
+    bool is_rejected;  /* by the fence, as older than a node */
+    bool is_behind;    /* see fence_client_is_behind() */
+    uint64_t next_seq; /* It grows with every change that the log gets. */
+};
+
+/* Ask the replicas of a cluster.json. -VS_EDOWN: they have no quorum. */
+int survey_metadata(const struct cluster_json *file, const char *path,
+                    struct surveyed_metadata *ret);
 
 #endif

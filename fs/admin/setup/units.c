@@ -296,3 +296,18 @@ int unit_expose(const char *unit, const char *path, char why[VS_WHY_BYTES])
     *slash = '/';
     return machine_save_text(file, text, 0644, why);
 }
+
+char *unit_next_word(char **rest)
+{
+    char *word = *rest + strspn(*rest, " \t\r\n");
+    const char *ends = " \t\r\n";
+
+    if (*word == '\0')
+        return NULL;
+    if (*word == '"' || *word == '\'')
+        ends = *word++ == '"' ? "\"" : "'";
+    *rest = word + strcspn(word, ends);
+    if (**rest != '\0')
+        *(*rest)++ = '\0';
+    return word;
+}

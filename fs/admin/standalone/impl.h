@@ -49,7 +49,11 @@ struct standalone {
     uint64_t capacity_bytes;            /* of a new library */
     bool is_too_small;                  /* for the files that are on its disks */
     bool had_mirror;                    /* when this run began */
-    const char *outcome;                /* of the current step, for people; NULL: nothing to say */
+    struct vs_json *former;             /* the record of the former machine, or NULL */
+    /* from that record, in place of an empty OPTIONS and SETUP_ADDED */
+    char former_options[UNIT_VALUE_BYTES], former_added[UNIT_VALUE_BYTES];
+    bool has_former_mirror; /* answers.mirror is from that record */
+    const char *outcome;    /* of the current step, for people; NULL: nothing to say */
     bool has_sent_alert, has_joined_group;
     char why[VS_WHY_BYTES];
 };
@@ -69,7 +73,7 @@ struct step {
 };
 
 extern const struct step step_library, step_nodes, step_group, step_defaults, step_share, step_page,
-    step_alerts, step_mirror, step_jellyfin;
+    step_alerts, step_mirror, step_jellyfin, step_former;
 
 /* ---- state.c ---- */
 
@@ -116,6 +120,8 @@ int standalone_print_result(const struct standalone *s);
 
 /* ---- what the steps know ---- */
 
+/* Read the record of the former machine, if there is one, and take the answers from it. */
+void former_load(struct standalone *s);
 /* Set the forecast, the capacity and the scheme of a new library. */
 int library_forecast(struct standalone *s);
 /* Return the directory for the node of a mounted disk. */

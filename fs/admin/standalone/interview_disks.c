@@ -77,6 +77,8 @@ static int choose_mirror_disk(struct standalone *s)
 
     if (answer != NULL && strcmp(answer, ANSWER_NONE) != 0)
         return disk_choice_by_path(s->disks, answer, &wish, s->why);
+    if (answer == NULL && s->has_former_mirror)
+        return 0;
     if (answer == NULL && s->may_ask && disk_choice_count(s->disks, DISK_UNUSED, FOR_MIRROR) > 0) {
         suggest_mirror(s, usual);
         r = ask_for_disks(s, "Disk for a nightly mirror, or \"none\"", usual, &wish, typed);

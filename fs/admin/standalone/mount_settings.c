@@ -15,12 +15,24 @@ struct settings {
     bool has_additions;
 };
 
+static void options_read(const struct standalone *s, char ret[UNIT_VALUE_BYTES])
+{
+    if (!unit_setting(s->mount_conf, "OPTIONS", ret) || ret[0] == '\0')
+        memcpy(ret, s->former_options, UNIT_VALUE_BYTES);
+}
+
+static void added_read(const struct standalone *s, char ret[UNIT_VALUE_BYTES])
+{
+    if (!unit_setting(s->mount_conf, ADDED_KEY, ret))
+        memcpy(ret, s->former_added, UNIT_VALUE_BYTES);
+}
+
 bool mount_option_find(const struct standalone *s, const char *name, char *ret_value)
 {
     char options[UNIT_VALUE_BYTES], *rest = options;
     const char *word;
 
-    (void)unit_setting(s->mount_conf, "OPTIONS", options);
+    options_read(s, options);
     while ((word = strtok_r(NULL, SEPARATORS, &rest)) != NULL) {
         if (strncmp(word, "--", 2) == 0 || strncmp(word, "-o", 2) == 0)
             word += 2;
@@ -38,7 +50,8 @@ bool mount_option_was_added(const struct standalone *s, const char *name)
 {
     char added[UNIT_VALUE_BYTES];
 
-    return unit_setting(s->mount_conf, ADDED_KEY, added) && standalone_has_word(added, name);
+    added_read(s, added);
+    return standalone_has_word(added, name);
 }
 
 bool mount_option_is_due(const struct standalone *s, const char *name)
@@ -64,13 +77,20 @@ static void append_option(struct settings *wanted, const char *name, const char 
     wanted->has_additions = true;
 }
 
+static bool setting_differs(const struct standalone *s, const char *key, const char *wanted)
+{
+    char value[UNIT_VALUE_BYTES];
+
+    return !unit_setting(s->mount_conf, key, value) || strcmp(value, wanted) != 0;
+}
+
 static void compose(const struct standalone *s, struct settings *ret)
 {
     char value[MACHINE_PATH_BYTES];
 
-    ret->has_additions = false;
-    (void)unit_setting(s->mount_conf, "OPTIONS", ret->options);
-    (void)unit_setting(s->mount_conf, ADDED_KEY, ret->added);
+    options_read(s, ret->options);
+    added_read(s, ret->added);
+    ret->has_additions = ret->options[0] != '\0' && setting_differs(s, "OPTIONS", ret->options);
     if (mount_option_is_due(s, "existing"))
         append_option(ret, "existing", NULL);
     if (s->key_file[0] != '\0' && !mount_option_find(s, "key-file", NULL))
@@ -85,13 +105,6 @@ static void compose(const struct standalone *s, struct settings *ret)
         append_option(ret, "web-tls", machine_config_path(value, "page"));
     if (mount_option_is_due(s, "web-users"))
         append_option(ret, "web-users", machine_config_path(value, "web-users"));
-}
-
-static bool setting_differs(const struct standalone *s, const char *key, const char *wanted)
-{
-    char value[UNIT_VALUE_BYTES];
-
-    return !unit_setting(s->mount_conf, key, value) || strcmp(value, wanted) != 0;
 }
 
 bool mount_settings_differ(const struct standalone *s)

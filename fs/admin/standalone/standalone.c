@@ -15,7 +15,8 @@
 
 static const struct step *const steps[] = { &step_library,  &step_nodes,  &step_group,
                                             &step_defaults, &step_share,  &step_page,
-                                            &step_alerts,   &step_mirror, &step_jellyfin };
+                                            &step_alerts,   &step_mirror, &step_jellyfin,
+                                            &step_former };
 #define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
 
 /* ---- checks ---- */

@@ -74,6 +74,7 @@ struct standalone *standalone_new(const struct cli_args *a)
     s->has_library = standalone_data_has(s, "meta/acceptor") && !s->has_unfinished_creation;
     load_answers(&s->answers);
     s->had_mirror = s->answers.mirror[0] != '\0';
+    former_load(s);
     return vs_take(&s);
 }
 
@@ -82,6 +83,7 @@ void standalone_free(struct standalone *s)
     if (s == NULL)
         return;
     explicit_bzero(&s->secrets, sizeof(s->secrets));
+    vs_json_free(s->former);
     free(s->disks);
     free(s);
 }

@@ -14,6 +14,7 @@
 #include "common/os/thread.h"
 #include "fs/admin/support/command.h"
 #include "fs/mount/daemon/link.h"
+#include "fs/mount/daemon/machine_keeper.h"
 #include "fs/mount/daemon/path_memo.h"
 #include "fs/mount/daemon/supervisor.h"
 #include "fs/mount/fuse/loop.h"
@@ -94,6 +95,7 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     static struct listener listener;
     bool is_first = !handover_is_takeover(), is_listening;
     int fd = fuse_ops_fd(fs), r = 0;
+    struct machine_keeper keeper;
     pthread_t thread;
 
     listener.fs = fs;
@@ -113,10 +115,12 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     if (history_start(fs) < 0)
         vs_warn("mount %s: no thread for the history of metrics -> charts stay empty",
                 fs->opt.mountpoint);
+    machine_keeper_start(&keeper, fs);
     r = fuse_loop_run(fs, begin_stop, &listener);
     shutdown(link, SHUT_RD);
     pthread_join(thread, NULL);
     fuse_ops_unmount(fs);
+    machine_keeper_stop(&keeper);
     history_stop();
     alerts_stop(fs->alerts);
     return r < 0 ? 1 : 0;

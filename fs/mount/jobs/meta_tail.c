@@ -8,6 +8,7 @@
 #include "fs/mount/jobs/tail_owner.h"
 #include "fs/mount/jobs/tail_resume.h"
 #include "ingest/put/wait.h"
+#include "meta/fence/fence_client.h"
 #include "meta/fence/id_fence.h"
 #include "meta/model/fence_state.h"
 #include "meta/model/tail_record.h"
@@ -102,12 +103,33 @@ static void front_drop(struct meta_tail *t, size_t len, uint64_t upto, uint64_t 
         t->state.needed_ns = 0;
 }
 
+/* Set the run of the slot before the record, and *ret_last to that of its last slot. The caller
+ * holds t->writing. */
+static int record_set_run(struct meta_tail *t, struct tail_record *rec, struct stamp *ret_last)
+{
+    struct vs_rd rd = vs_rd_init(rec->entries, rec->entries_len);
+    struct tail_entry e;
+    int r = 0;
+
+    if (t->last.run != 0 && t->last.slot == rec->after)
+        rec->run = t->last.run;
+    else
+        r = fence_client_run_at(t->fs->meta, rec->after, &rec->run);
+    rec->has_run = r == 0;
+    *ret_last = (struct stamp){ rec->run, rec->upto };
+    while (rec->has_run && tail_entry_next(&rd, &e) > 0)
+        if (tail_entry_run(&e) != 0)
+            ret_last->run = tail_entry_run(&e);
+    return r == -EOPNOTSUPP ? 0 : r;
+}
+
 /* Write one record from the front of `pending`, even without entries. The caller holds
  * t->writing. */
 static int record_put(struct meta_tail *t)
 {
     struct tail_record rec = { .cluster = t->fs->cluster, .continues = t->continues };
     struct vs_buf entries = { 0 }, effects = { 0 }, bytes = { 0 };
+    struct stamp last = { 0 };
     uint64_t stored = 0;
     bool is_plain = false;
     int r;
@@ -117,8 +139,10 @@ static int record_put(struct meta_tail *t)
     rec.entries_len = front_len(t, &rec.upto);
     r = vs_buf_append(&entries, t->pending.data, rec.entries_len, TAIL_RECORD_BYTES_MAX);
     pthread_mutex_unlock(&t->lock);
+    rec.entries = entries.data;
+    if (r == 0)
+        r = record_set_run(t, &rec, &last);
     if (r == 0) {
-        rec.entries = entries.data;
         tail_effects_fetch(t->fs->meta, &rec, &effects);
         is_plain = !rec.has_effects && rec.entries_len > 0;
         r = tail_record_encode(&rec, &bytes);
@@ -135,6 +159,7 @@ static int record_put(struct meta_tail *t)
     if (r < 0)
         return r;
     t->number = upload_session_number(t->session);
+    t->last = last;
     if (is_plain)
         t->plain_slot = rec.upto;
     VS_LOCK_SCOPE(&t->lock);

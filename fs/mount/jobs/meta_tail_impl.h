@@ -4,6 +4,7 @@
 
 #include "fs/mount/jobs/meta_tail.h"
 #include "fs/mount/jobs/tail_resume.h"
+#include "meta/model/lineage.h"
 
 struct meta_tail {
     struct vsfs *fs;
@@ -27,6 +28,7 @@ struct meta_tail {
     /* the session that was begun for a snapshot that is not complete yet, or 0 */
     uint64_t copy_session;
     uint64_t continues;
+    struct stamp last;        /* the last slot that was written, and its run; run 0: unknown */
     uint64_t copy_slot;       /* the newest copy has at least this slot */
     uint64_t plain_slot;      /* the last one that was written without its effect */
     uint64_t nodes;           /* tail_resume_nodes() of the newest copy */

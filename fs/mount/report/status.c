@@ -171,8 +171,12 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->repair = metas_ask_repair(f->replicas, f->replica_count);
     if (fs->heal != NULL)
         heal_get_report(fs->heal, &f->repair);
-    if (f->metadata_answers) /* The repair's report may be older, or missing. */
-        f->repair.has_deletion_hold = vs_json_get(report, "brake") != NULL;
+    if (f->metadata_answers) { /* The repair's report may be older, or missing. */
+        const char *reason = vs_json_get_text(report, "brake");
+
+        f->repair.has_deletion_hold = reason != NULL;
+        f->repair.hold_cause = reason != NULL ? hold_cause_of(reason) : HOLD_NONE;
+    }
     if (f->repair.fence != REPAIR_FENCE_REJECTED) /* The leader may know that first. */
         f->repair.fence = id_fence_of_repair(fs->fence);
 }

@@ -21,6 +21,8 @@ vs gc --mount "$MNT" >"$WORK/said"
 finds wedding.mkv "$WORK/said"
 refute finds -e $'\e' -e '--yes' "$WORK/said"
 
+vs status --mount "$MNT" | tr '\n' ' ' | finds 'changes that the library lacks.*vstackfs recover'
+
 echo "== nothing deletes them by accident"
 before=$(fragments)
 for _ in 1 2; do refute vs gc --yes --mount "$MNT" >"$WORK/said"; done
@@ -32,9 +34,7 @@ at_least "fragments" "$(fragments)" "$before"
 
 echo "== the advice brings them back"
 stop_logged
-vs recover --data "$DATA" "${KEY[@]}" >"$WORK/said"
-read -ra salvage < <(grep -o 'salvage --.*' "$WORK/said")
-vs "${salvage[@]}" >/dev/null
+vs recover --yes --data "$DATA" "${KEY[@]}" >"$WORK/said"
 vs_mount "${KEY[@]}"
 same "$WORK/video" "$MNT/wedding.mkv"
 equal "unknown files after the salvage" "$(unknown_files)" ''

@@ -74,7 +74,6 @@ rm etc/mount.conf
 echo "== a second run has nothing to do, and the library mounts"
 recover --yes --key-file key
 reports .action none
-salvage_as_advised --key-file key
 mount_as_advised
 same holiday.mkv "$MNT/holiday.mkv"
 status_is '[.nodes[] | select(.state == "up")] | length' 5

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A recovery was forced while most disks were absent, and the library was changed. When the disks are back, the metadata is current, but
-# lacks the videos. The advice of `recover` must bring them back, before the release of the deletion hold deletes them.
+# lacks the videos. `recover` must bring them back, before the release of the deletion hold deletes them.
 # It also brings back the retention of the trash, unless the user has set another one.
 . "$(dirname "$0")/../recover_lib.sh"
 
@@ -26,14 +26,12 @@ echo text >"$MNT/newer"
 rm "$MNT/newer"
 vs trash restore "$MNT/newer"
 settle_and_unmount
+recover --yes
+reports .action none
 mv away/* /srv/
 
-echo "== recover changes nothing, and names the remedy"
-before=$(all_files)
-vs recover --yes >screen
-equal "the files" "$(all_files)" "$before"
-refute finds 'nothing to recover' <screen
-remedy=$(grep '^  vstackfs salvage ' screen)
+echo "== recover notices the disks, and changes nothing without consent"
+recover_refused 'add --yes'
 
 echo "== a trash that the user has turned off stays off"
 cp -a "$DATA" saved/data
@@ -41,7 +39,7 @@ cp -a "/srv/disk "{1..5} saved/
 vs_mount
 vs trash config days=0
 settle_and_unmount
-bash -c "$remedy"
+recover_merges
 vs_mount
 same holiday.mkv "$MNT/holiday.mkv"
 retention_is 0
@@ -50,11 +48,12 @@ rm -r "$DATA" "/srv/disk "{1..5}
 mv saved/data "$DATA"
 mv saved/* /srv/
 
-echo "== the remedy is refused while the library is mounted, and can be repeated"
+echo "== the merge is refused while the library is mounted, and a salvage may follow it"
 vs_mount
-refute bash -c "$remedy"
+refute vs recover --yes
 vs_umount
-for _ in 1 2; do bash -c "$remedy"; done
+recover_merges
+vs salvage --from="/srv/disk "{1..5} --into "$DATA/meta" --set-aside
 vs_mount
 vs gc --yes
 vs_remount

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # A cluster is recovered, rolled back to older metadata, changed, and recovered again. That must give the files of all three histories,
-# whichever blocks of session numbers they have. Rebuilt replicas use an old format until all are up; the fence then raises no counter.
+# whichever blocks of session numbers they have. The cluster has no runs, as with version 1.1.
+# Rebuilt replicas use an old format until all are up; the fence then raises no counter.
 . "$(dirname "$0")/../recover_lib.sh"
 DATA=/srv/cluster
 FORMAT_WITHOUT_FENCE=7
+export VSTACK_MAX_FORMAT=9
 
 stop_cluster() {
     await "$PATIENCE_S" nodes_have_all_metadata
@@ -31,11 +33,11 @@ write_third_and_roll_back() {
     VSTACK_MAX_FORMAT=$FORMAT_WITHOUT_FENCE cl_up
     absent "$MNT/second"
     mkdir "$MNT/after the rollback"
-    vs recover --dir "$DATA" | finds 'keep the deletion hold'
+    vs_refused 'first run: vstackfs down' recover --dir "$DATA" --yes
     stop_cluster
 }
 
-# The manual's remedy for files that are missing since a recovery.
+# Only the nodes are left.
 recover_again() {
     mv -T "$DATA/metas" "$DATA/metas.aside"
     recover --dir "$DATA" --yes
@@ -64,7 +66,7 @@ await "$PATIENCE_S" nodes_have_all_metadata
 cl_remount
 mkdir "$MNT/after the raise"
 stop_cluster
-vs recover --dir "$DATA" | finds 'keep the deletion hold'
+vs_refused 'add --yes' recover --dir "$DATA"
 recover_again
 exists "$MNT/before the raise"
 exists "$MNT/after the raise"

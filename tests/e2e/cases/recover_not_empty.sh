@@ -27,8 +27,8 @@ vs_mount
 absent "$MNT/holiday.mkv"
 setfattr -n user.changed -v 1 "$MNT" # After a change, the restored metadata counts as current.
 settle_and_unmount
-own_library_stays
-salvage_as_advised
+recover_refused 'belongs to another library' --yes "${other_disks[@]}"
+recover_merges
 vs_mount
 vs gc --yes --mount "$MNT"
 

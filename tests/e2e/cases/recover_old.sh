@@ -40,7 +40,7 @@ mount_as_advised
 absent "$MNT/second"
 echo text >"$MNT/third"
 settle_and_unmount
-salvage_as_advised
+recover_merges
 vs_mount
 same second "$MNT/second"
 exists "$MNT/third"
@@ -98,7 +98,6 @@ recover --dry-run
 reports .metadata old
 rm -r "$DATA"
 recover --yes "${bucket[@]}"
-salvage_as_advised
 mount_as_advised
 same second "$MNT/second"
 vs_umount

@@ -44,7 +44,7 @@ settle_and_unmount
 
 echo "== the other disks bring the names back"
 mv away/* /srv/
-salvage_as_advised
+recover_merges
 vs_mount
 find "$MNT" -type f
 for name in family/wedding.mkv birthday.mkv download.mkv plain.mkv; do same holiday.mkv "$MNT/$name"; done

@@ -104,7 +104,14 @@ equal mirrors "$(nas_status '.mirrors | length')" 0
 for mirror in /mnt/mirror{,2}; do nas cmp /case/video "$mirror/Trip/video"; done
 equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
 
-echo "== a new system disk gets the library back, and no second one"
+echo "== a new system disk gets the library back with its settings, and no second one"
+nas sed -i "s|^OPTIONS=\"\?|&--cache-size 77M --alert-command /root/token-4711 |" /etc/vstack/mount.conf
+echo 'secret of ben' | nas vstackfs web-user add ben --role upload
+nas sh -c 'printf "SOURCE=/mnt/videos/Trip\nDEST=/srv/disk3\n" >/etc/vstack/mirror-trip.conf
+    mkdir /etc/systemd/system/vstack-mirror@trip.timer.d
+    printf "[Timer]\nOnCalendar=\nOnCalendar=2099-*-* 04:30\n" >/etc/systemd/system/vstack-mirror@trip.timer.d/own.conf
+    systemctl enable vstack-mirror@trip.timer'
+await "$PATIENCE_S" nas grep -rqa '2099-' /var/lib/vstack/meta
 nas umount /mnt/mirror2
 remove_disk h
 new_disk i
@@ -117,6 +124,7 @@ says 'sudo vstackfs recover'
 refute nas test -e /var/lib/vstack/meta
 equal "the blank disk" "$(changes_of i)" "$before"
 echo 'open sesame' | nas vstackfs recover --yes --key-file -
+refute nas grep -e token-4711 -e scrypt /var/lib/vstack/former-machine.json
 unlock() {
     nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=Passphrase "key=$1\n" see=alerts 'key=none\n' \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n'
@@ -124,6 +132,12 @@ unlock() {
 exits 1 unlock 'open barley'
 refute nas grep -r barley /etc/vstack
 exits 1 unlock 'open sesame'
+says 'option --alert-command is not restored'
+nas grep -- '--cache-size 77M' /etc/vstack/mount.conf
+nas vstackfs web-user list | finds 'upload *ben'
+nas systemctl show -P TimersCalendar vstack-mirror@trip.timer | finds '2099.*04:30'
+nas systemctl is-enabled vstack-mirror@trip.timer
+nas grep -x DEST=/srv/disk3 /etc/vstack/mirror-trip.conf
 says 'mirror: .* --adopt' # The library was told to forget this mirror.
 refute nas systemctl is-enabled vstack-mirror@main.timer
 exits 1 nas vstackfs mirror --adopt /mnt/videos /mnt/mirror # No run is complete during the deletion hold.

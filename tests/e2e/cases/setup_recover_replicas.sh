@@ -64,18 +64,4 @@ same "$WORK/video" "$MNT/video"
 same "$WORK/video" "$MNT/later"
 await "$PATIENCE_S" dp_status_is alpha .tolerates.machines 1
 
-# ---- the manual's steps to rebuild metadata that is current ----
-dp_on beta vstackfs recover | finds 'keep the deletion hold'
-dp_on alpha systemctl stop vstackfs
-for name in alpha beta gamma; do
-    dp_on $name systemctl stop vstack-agent
-    replica=$(basename "$CASE_DIR/$name"/etc/meta-*.conf .conf)
-    dp_on $name systemctl stop "vstack-meta@${replica#meta-}"
-done
-dp_on beta vstackfs recover alpha beta gamma >"$WORK/again" &
-await "$PATIENCE_S" grep -q "Starting node" "$WORK/again"
-for name in alpha gamma; do dp_on $name systemctl start vstack-agent; done
-wait $!
-finds "3 machines, 7 disks and 3 metadata replicas" <"$WORK/again"
-dp_on alpha systemctl start vstackfs
-same "$WORK/video" "$MNT/later"
+dp_on beta vstackfs recover | finds 'is not lost'

@@ -127,11 +127,41 @@ static void a_chunk_is_found_by_its_own_id_only(void **state)
 static void a_store_that_is_down_proves_nothing(void **state)
 {
     struct collect_rig *f = *state;
-    const struct fence_state fence = { .mode = FENCE_ARMED, .next_seq = 5 };
+    const struct fence_search search = { .limit = 5 };
+    uint64_t seq;
 
-    assert_int_equal(fence_is_current(&fence, f->stores[0]), 1);
+    assert_int_equal(fence_find_ahead(f->stores[0], &search, &seq), 0);
     store_mem_set_down(f->stores[0], true);
-    assert_int_equal(fence_is_current(&fence, f->stores[0]), -VS_EDOWN);
+    assert_int_equal(fence_find_ahead(f->stores[0], &search, &seq), -VS_EDOWN);
+}
+
+static bool has_foreign(struct collect_rig *f, const struct lineage *l, uint64_t examined_seq)
+{
+    bool is_found = false;
+    const struct fence_search search = {
+        .limit = 5000, .lineage = l, .examined_seq = examined_seq, .ret_has_foreign = &is_found
+    };
+
+    assert_int_equal(find(f->stores[0], search), 0);
+    return is_found;
+}
+
+static void an_id_beyond_the_end_of_its_owner_is_foreign(void **state)
+{
+    struct collect_rig *f = *state;
+    struct lineage l = { .legacy_seq = 10 };
+
+    put_ids(f, 1, 1, 1, 9);
+    put_ids(f, 1, 2, 10, 2 * MANY);
+    put_ids(f, 1, 9, 1000, 1);
+    assert_int_equal(lineage_add_owner(&l, lineage_owner(1, 9), 1001), 0);
+    assert_true(has_foreign(f, &l, 0));
+    assert_int_equal(lineage_add_owner(&l, lineage_owner(1, 2), 10 + 2 * MANY - 1), 0);
+    assert_true(has_foreign(f, &l, 0));
+    assert_false(has_foreign(f, &l, 10 + 2 * MANY));
+    assert_int_equal(lineage_add_owner(&l, lineage_owner(1, 2), 10 + 2 * MANY), 0);
+    assert_false(has_foreign(f, &l, 0));
+    lineage_close(&l);
 }
 
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
@@ -144,6 +174,7 @@ int main(void)
         TEST(malformed_ids_are_ignored_and_hide_nothing),
         TEST(an_owner_costs_one_request_and_none_if_it_ended_before_the_snapshot),
         TEST(a_chunk_is_found_by_its_own_id_only),
+        TEST(an_id_beyond_the_end_of_its_owner_is_foreign),
         TEST(a_store_that_is_down_proves_nothing),
     };
 

@@ -234,7 +234,7 @@ static void the_counters_pass_every_number_on_the_nodes_and_in_other_histories(v
     struct sb_scan_frag frag = { .key = { .chunk = vs_id_make(9, 9, 5000, VS_ID_CHUNK) },
                                  .header = &(struct sb_scan_header){
                                      .session = 3 * HISTORY_SESSIONS + 7 } };
-    struct salvage_history other = { .state = { .next_seq = 1, .next_ino = 1 } };
+    const struct ns_state other = { .next_seq = 9000, .next_ino = 90000 };
     uint64_t ino = 70000;
     struct ns_state now;
 
@@ -242,14 +242,11 @@ static void the_counters_pass_every_number_on_the_nodes_and_in_other_histories(v
     f->s->stores[0].scan = (struct sb_scan){ .node = uuid_of(1), .frags = &frag, .count = 1 };
     f->s->inodes = &ino;
     f->s->inode_count = 1;
-    f->s->histories = &other;
-    f->s->history_count = 1;
     assert_int_equal(salvage_base_ready(f->s), 0);
     assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &now), 0);
     assert_true(now.next_seq > 5000 && now.next_ino > ino);
     assert_int_equal(now.next_session / HISTORY_SESSIONS, 4);
-    other.state = (struct ns_state){ .next_seq = 9000, .next_ino = 90000 };
-    assert_int_equal(salvage_base_ready(f->s), 0);
+    assert_int_equal(salvage_base_raise(f->s, &other), 0);
     assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &now), 0);
     assert_true(now.next_seq >= 9000 && now.next_ino >= 90000);
 }

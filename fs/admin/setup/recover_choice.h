@@ -4,8 +4,8 @@
  * chosen.
  *
  * Pure. Threads: any. */
-#ifndef VS_FS_ADMIN_COMMANDS_RECOVER_CHOICE_H
-#define VS_FS_ADMIN_COMMANDS_RECOVER_CHOICE_H
+#ifndef VS_FS_ADMIN_SETUP_RECOVER_CHOICE_H
+#define VS_FS_ADMIN_SETUP_RECOVER_CHOICE_H
 
 #include "common/base/id.h"
 #include "meta/replica/history_id.h"
@@ -58,6 +58,7 @@ enum recover_action {
     RECOVER_REPLACE, /* the replicas that are missing, damaged or foreign */
     RECOVER_SALVAGE,
     RECOVER_KEEP,
+    RECOVER_MERGE, /* a salvage into the present metadata */
 };
 
 /* Return the index of a history that matches most of these `count`, which is at least 1. */
@@ -66,7 +67,13 @@ unsigned recover_choose_history(const struct history_id histories[], unsigned co
 /* The state of a library whose `count` replicas have these states. A minority proves nothing. */
 enum recover_state recover_combine_states(const enum recover_state states[], unsigned count);
 
+struct recover_findings {
+    enum recover_state state;
+    bool has_lost_replica;
+    bool is_behind; /* It is current, but the nodes have changes of another history. */
+};
+
 /* Return an enum recover_action, or -ENODATA if there is no metadata to keep. */
-int recover_choose_action(enum recover_state state, bool has_lost_replica, bool should_keep);
+int recover_choose_action(const struct recover_findings *found, bool should_keep);
 
 #endif

@@ -1,5 +1,5 @@
 /* recover_choice: see the header. Pure. */
-#include "fs/admin/commands/recover_choice.h"
+#include "fs/admin/setup/recover_choice.h"
 #include "common/base/assert.h"
 #include <errno.h>
 #include <string.h>
@@ -122,11 +122,13 @@ enum recover_state recover_combine_states(const enum recover_state states[], uns
     return in_state[RECOVER_DAMAGED] > 0 ? RECOVER_DAMAGED : RECOVER_MISSING;
 }
 
-int recover_choose_action(enum recover_state state, bool has_lost_replica, bool should_keep)
+int recover_choose_action(const struct recover_findings *found, bool should_keep)
 {
-    if (state == RECOVER_CURRENT)
-        return has_lost_replica ? RECOVER_REPLACE : RECOVER_NOTHING;
-    if (!should_keep)
+    if (found->state != RECOVER_CURRENT && !should_keep)
         return RECOVER_SALVAGE;
-    return state == RECOVER_OLD ? RECOVER_KEEP : -ENODATA;
+    if (found->state != RECOVER_CURRENT)
+        return found->state == RECOVER_OLD ? RECOVER_KEEP : -ENODATA;
+    if (found->has_lost_replica) /* This comes first, because a merge starts the replicas. */
+        return RECOVER_REPLACE;
+    return found->is_behind && !should_keep ? RECOVER_MERGE : RECOVER_NOTHING;
 }

@@ -1,5 +1,5 @@
 /* recover_choice: explicit evidence decides, and nothing is guessed. */
-#include "fs/admin/commands/recover_choice.h"
+#include "fs/admin/setup/recover_choice.h"
 
 #include <errno.h>
 #include <setjmp.h>
@@ -20,6 +20,12 @@ static int choose(const struct recover_candidate nodes[], size_t count, struct r
     const int r = recover_choose_library(nodes, count, &hints, &library);
 
     return r < 0 ? r : library.b[0];
+}
+
+static int action_of(enum recover_state state, bool has_lost_replica, bool is_behind, bool keep)
+{
+    return recover_choose_action(&(struct recover_findings){ state, has_lost_replica, is_behind },
+                                 keep);
 }
 
 static void two_libraries_need_a_choice(void **state)
@@ -80,11 +86,14 @@ static void a_minority_of_replicas_is_not_current(void **state)
 static void current_metadata_is_never_rebuilt(void **state)
 {
     (void)state;
-    assert_int_equal(recover_choose_action(RECOVER_CURRENT, false, true), RECOVER_NOTHING);
-    assert_int_equal(recover_choose_action(RECOVER_CURRENT, true, false), RECOVER_REPLACE);
-    assert_int_equal(recover_choose_action(RECOVER_OLD, true, false), RECOVER_SALVAGE);
-    assert_int_equal(recover_choose_action(RECOVER_OLD, true, true), RECOVER_KEEP);
-    assert_int_equal(recover_choose_action(RECOVER_EMPTY, true, true), -ENODATA);
+    assert_int_equal(action_of(RECOVER_CURRENT, false, false, true), RECOVER_NOTHING);
+    assert_int_equal(action_of(RECOVER_CURRENT, true, false, false), RECOVER_REPLACE);
+    assert_int_equal(action_of(RECOVER_CURRENT, false, true, false), RECOVER_MERGE);
+    assert_int_equal(action_of(RECOVER_CURRENT, false, true, true), RECOVER_NOTHING);
+    assert_int_equal(action_of(RECOVER_CURRENT, true, true, false), RECOVER_REPLACE);
+    assert_int_equal(action_of(RECOVER_OLD, true, false, false), RECOVER_SALVAGE);
+    assert_int_equal(action_of(RECOVER_OLD, true, false, true), RECOVER_KEEP);
+    assert_int_equal(action_of(RECOVER_EMPTY, true, false, true), -ENODATA);
 }
 
 static void the_history_of_most_replicas_is_chosen(void **state)
