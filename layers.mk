@@ -139,6 +139,9 @@ ROOMS += meta/client
 # ChunkPaxos and the journal, as step functions without I/O
 ROOMS += meta/consensus
 
+# Pure: which changes a copy of the metadata contains, and the branches of the metadata log
+ROOMS += meta/history
+
 # The data model: entries, records, manifests, placements, health and views
 ROOMS += meta/model
 

@@ -1,7 +1,7 @@
 /* ahead: searches a node for ids that the metadata has not reserved (meta/model/fence_state.h).
  *
  * The same walk finds *foreign* ids: their numbers have been reserved, but by another owner, so
- * other metadata has written them (meta/model/lineage.h).
+ * other metadata has written them (meta/history/lineage.h).
  *
  * Happy path: ids sort by owner and then by sequence number, so one list request per owner finds
  * them. A disk responds from memory, and is not woken. Failure: the error of a list request; an
@@ -11,8 +11,8 @@
 #ifndef VS_META_FENCE_AHEAD_H
 #define VS_META_FENCE_AHEAD_H
 
+#include "meta/history/lineage.h"
 #include "meta/model/fence_state.h"
-#include "meta/model/lineage.h"
 #include "node/store/chunk_store.h"
 
 /* The highest sequence number is found with this tolerance, so that few requests suffice. */
@@ -22,7 +22,7 @@ struct fence_search {
     uint64_t limit; /* the first sequence number that is ahead */
     /* Optional, and read after `limit`. Without it no id is foreign. */
     const struct lineage *lineage;
-    uint64_t examined_seq; /* No id below it is foreign (meta/model/salvage_mark.h). */
+    uint64_t examined_seq; /* No id below it is foreign (meta/history/salvage_mark.h). */
     bool *ret_has_foreign; /* is set if one is found; needed with `lineage` */
     /* Optional: an id of the metadata's snapshot, if there is only one replica. The lower
      * incarnations of its owner cannot be ahead, so they are skipped. This is for buckets: each

@@ -5,10 +5,10 @@
 #define VS_META_FENCE_FENCE_CLIENT_H
 
 #include "meta/client/client.h"
+#include "meta/history/lineage.h"
+#include "meta/history/salvage_mark.h"
 #include "meta/model/fence_state.h"
-#include "meta/model/lineage.h"
 #include "meta/model/place_value.h"
-#include "meta/model/salvage_mark.h"
 
 /* Read the state, with every change that was acknowledged before the call. -EOPNOTSUPP: the leader
  * runs version 1.0. */

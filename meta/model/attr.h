@@ -54,6 +54,20 @@ struct ns_time {
     uint32_t ns; /* 0 .. 999999999 */
 };
 
+/* No run (meta/history/lineage.h) has this id, nor 0. */
+#define RUN_ANY UINT64_MAX
+
+/* Return a run id that is made from these random or hashed bits. */
+static inline uint64_t run_id_make(uint64_t bits)
+{
+    return bits == 0 || bits == RUN_ANY ? 1 : bits;
+}
+
+/* It identifies one change. All zero: the change is older than the first run. */
+struct stamp {
+    uint64_t run, slot;
+};
+
 enum ns_content {
     NS_CONTENT_NONE = 0,   /* a directory, a device, or an empty file */
     NS_CONTENT_INLINE = 1, /* bytes in the metadata: a small file, or the target of a symlink */

@@ -134,7 +134,7 @@ static const struct format_row {
     [8] = { "1.0.0+6ae138e3", needs_format_8, NULL },
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
     [10] = { "1.1.0+737e55e2", needs_format_10, NULL },
-    [11] = { "1.2.0", needs_format_11, NULL },
+    [11] = { "1.1.0+38d6889a", needs_format_11, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

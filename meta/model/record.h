@@ -7,7 +7,6 @@
 
 #include "common/cluster/member_set.h"
 #include "meta/model/fields.h"
-#include "meta/model/lineage.h"
 #include "meta/model/schema.h"
 #include "meta/model/types.h"
 
@@ -24,7 +23,7 @@ struct ns_state {
     /* whether the store was ever given keys (NS_KEYS_XATTR); it makes older versions refuse it */
     bool encrypted;
     bool has_acls; /* an ACL was stored at some time, so older versions must refuse the library */
-    uint64_t first_run; /* 0: there has been no run (meta/model/lineage.h) */
+    uint64_t first_run; /* 0: there has been no run (meta/history/lineage.h) */
     uint64_t run;       /* the current one; 0 also between a salvage and the next RUN */
     uint64_t run_slot;  /* its last slot that is not a no-op */
 };

@@ -93,7 +93,7 @@ enum ns_table {
     /* meta/model/trash_age.h describes these */
     NS_T_TRASH_AGE = 'r',
     NS_T_TRASH_WITNESS = 's',
-    /* the lineage; meta/model/lineage.h describes it */
+    /* the lineage; meta/history/lineage.h describes it */
     NS_T_RUN = 't',   /* id -> struct ns_run */
     NS_T_OWNER = 'u', /* lineage_owner() -> the sequence number after its last id */
 };

@@ -6,7 +6,6 @@
 #include "common/base/clock.h"
 #include "meta/model/entry.h"
 #include "meta/model/fields.h"
-#include "meta/model/lineage.h"
 #include "meta/model/schema.h"
 #include <errno.h>
 #include <stdlib.h>
@@ -114,6 +113,29 @@ bool tail_changes_keys(const struct tail_entry *t)
     return changes;
 }
 
+bool tail_has_needed_entry(const void *entries, size_t len)
+{
+    struct vs_rd rd = vs_rd_init(entries, len);
+    struct tail_entry e = { 0 };
+
+    while (tail_entry_next(&rd, &e) > 0)
+        if (!tail_is_dispensable(&e))
+            return true;
+    return false;
+}
+
+uint64_t tail_last_keys_slot(const void *entries, size_t len)
+{
+    struct vs_rd rd = vs_rd_init(entries, len);
+    struct tail_entry e = { 0 };
+    uint64_t slot = 0;
+
+    while (tail_entry_next(&rd, &e) > 0)
+        if (tail_changes_keys(&e))
+            slot = e.slot;
+    return slot;
+}
+
 bool tail_entry_is_noop(const struct tail_entry *t)
 {
     return t->len <= KIND_AT || t->bytes[KIND_AT] == NS_E_NOP;
@@ -128,7 +150,7 @@ uint64_t tail_entry_run(const struct tail_entry *t)
         ns_entry_decode(t->bytes, t->len, &e, &ids) < 0)
         return 0;
     free(ids);
-    return e.count == lineage_run_id(e.count) ? e.count : 0;
+    return e.count == run_id_make(e.count) ? e.count : 0;
 }
 
 int64_t tail_entry_ns(const struct tail_entry *t)

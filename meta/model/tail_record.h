@@ -34,7 +34,7 @@ struct tail_record {
     uint64_t after;     /* the record has the slots from after + 1 ... */
     uint64_t upto;      /* ... up to this one; equal to `after` if it has no entries */
     bool has_run;       /* Then the record has format 3. */
-    uint64_t run;       /* of the slot `after` (meta/model/lineage.h); 0 before the first run */
+    uint64_t run;       /* of the slot `after` (meta/history/lineage.h); 0 before the first run */
     const uint8_t *entries;
     size_t entries_len;
     bool has_effects; /* Then the record has at least format 2. */
@@ -69,6 +69,10 @@ bool tail_is_dispensable(const struct tail_entry *t);
 uint64_t tail_skip_dispensable(const void *entries, size_t len, uint64_t after);
 /* Say whether this entry changes the key slots of the store (NS_KEYS_XATTR). */
 bool tail_changes_keys(const struct tail_entry *t);
+/* Say whether a user would miss any of these entries. */
+bool tail_has_needed_entry(const void *entries, size_t len);
+/* Return the slot of the last of these entries that changes the keys of the store; 0: none does. */
+uint64_t tail_last_keys_slot(const void *entries, size_t len);
 bool tail_entry_is_noop(const struct tail_entry *t);
 /* Return the id of the run that this entry begins, or 0. */
 uint64_t tail_entry_run(const struct tail_entry *t);

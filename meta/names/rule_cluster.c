@@ -10,6 +10,9 @@
 #include "meta/consensus/fence.h"
 
 #include "meta/model/format.h"
+#include "meta/names/runs.h"
+
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -60,6 +63,7 @@ int ns_rule_cluster(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
 int ns_rule_brake(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     struct ns_key key = ns_key(NS_T_BRAKE);
+    char reason[NS_BRAKE_BYTES_MAX + 1] = "";
     const uint8_t *value;
     size_t len;
     int r;
@@ -70,10 +74,14 @@ int ns_rule_brake(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
     r = ns_tx_get(tx, &key, &value, &len);
     if (r < 0 && r != -ENOENT)
         return r;
+    if (r == 0)
+        snprintf(reason, sizeof(reason), "%.*s", (int)len, (const char *)value);
     if (e->value_len == 0)
         ns_tx_del(tx, &key);
     else if (r == -ENOENT)
         ns_tx_put(tx, &key, e->value, e->value_len);
+    if (e->value_len == 0 && tx->state.first_run != 0 && hold_cause_of(reason) > HOLD_PRECAUTION)
+        return ns_runs_give_up_others(tx);
     return 0;
 }
 

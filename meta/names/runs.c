@@ -64,7 +64,7 @@ int ns_rule_run(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
     int r = 0;
 
     (void)a;
-    if (e->count != lineage_run_id(e->count))
+    if (e->count != run_id_make(e->count))
         return -EINVAL;
     if (ns_tx_load(tx, &key, &earlier) == 0)
         return -EEXIST;
@@ -95,6 +95,26 @@ void ns_runs_note_ids(struct ns_tx *tx, const struct ns_session *session)
         ns_tx_store(tx, &key, &tx->state.next_seq);
 }
 
+static struct ns_key mark_key(void)
+{
+    return ns_key_named(NS_T_XATTR, NS_INO_TAIL, SALVAGE_MARK_XATTR, strlen(SALVAGE_MARK_XATTR));
+}
+
+int ns_runs_give_up_others(struct ns_tx *tx)
+{
+    const struct ns_key key = mark_key();
+    struct salvage_mark mark;
+    const int r = ns_tx_keep_error(tx, ns_runs_read_mark(tx->kv, &mark));
+
+    if (r < 0)
+        return r;
+    mark.is_incomplete = false;
+    mark.examined_seq = tx->state.next_seq;
+    memset(mark.read_nodes, UINT8_MAX, sizeof(mark.read_nodes));
+    ns_tx_put_encoded(tx, &key, salvage_mark_encode(&mark, &tx->out));
+    return 0;
+}
+
 /* ---- reading ---- */
 
 static int run_decode(const uint8_t *key, size_t key_len, const uint8_t *value, size_t value_len,
@@ -103,7 +123,7 @@ static int run_decode(const uint8_t *key, size_t key_len, const uint8_t *value, 
     if (key_len != KEY_BYTES)
         return -VS_ECORRUPT;
     *ret_id = ns_key_get_u64(key, 0);
-    if (*ret_id != lineage_run_id(*ret_id))
+    if (*ret_id != run_id_make(*ret_id))
         return -VS_ECORRUPT;
     return ns_record_decode(NS_T_RUN, value, value_len, ret);
 }
@@ -170,15 +190,14 @@ int ns_runs_read(struct kv *kv, struct lineage *l)
         r = ns_read_prefix(kv, &runs, run_item, l);
     if (r != 0 || state.run == 0)
         return r;
-    if (state.run != lineage_run_id(state.run))
+    if (state.run != run_id_make(state.run))
         return -VS_ECORRUPT;
     return lineage_add_run(l, (struct stamp){ state.run, state.run_slot });
 }
 
 int ns_runs_read_mark(struct kv *kv, struct salvage_mark *ret)
 {
-    const struct ns_key key =
-        ns_key_named(NS_T_XATTR, NS_INO_TAIL, SALVAGE_MARK_XATTR, strlen(SALVAGE_MARK_XATTR));
+    const struct ns_key key = mark_key();
     struct vs_buf value = { 0 };
     int r = kv_get(kv, key.b, key.len, &value);
 

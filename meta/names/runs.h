@@ -1,4 +1,4 @@
-/* runs: keeps the lineage (meta/model/lineage.h) in the namespace, and reads it.
+/* runs: keeps the lineage (meta/history/lineage.h) in the namespace, and reads it.
  *
  * A namespace has runs from its first entry RUN on, which needs cluster format 11. Failure: the
  * errors of the store; -VS_ECORRUPT; -ENOMEM. Threads: as for the store or the transaction. */
@@ -6,8 +6,8 @@
 #define VS_META_NAMES_RUNS_H
 
 #include "meta/client/client.h"
-#include "meta/model/lineage.h"
-#include "meta/model/salvage_mark.h"
+#include "meta/history/lineage.h"
+#include "meta/history/salvage_mark.h"
 #include "meta/names/tx.h"
 
 /* Clients read these attributes of NS_INO_TAIL. Each name is followed by a decimal number.
@@ -23,6 +23,9 @@
 void ns_runs_stamp(const struct ns_tx *tx, struct ns_inode *i);
 /* The session has just reserved ids. */
 void ns_runs_note_ids(struct ns_tx *tx, const struct ns_session *session);
+/* A user has released a deletion hold that was about changes of other histories, and so has given
+ * them up. What is left of them is no news on any node. */
+int ns_runs_give_up_others(struct ns_tx *tx);
 
 /* ---- reading ---- */
 

@@ -5,7 +5,6 @@
 #include "common/base/rand.h"
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
-#include "meta/model/lineage.h"
 #include "meta/replica/journal_member_impl.h"
 
 unsigned journal_member_format(struct journal_member *m)
@@ -82,7 +81,7 @@ static bool needs_run(const struct journal_member *m)
 }
 
 /* A leader cannot know whether its journal was rolled back, so it begins a run before its first
- * change (meta/model/lineage.h). Nobody waits for that entry. */
+ * change (meta/history/lineage.h). Nobody waits for that entry. */
 static int run_propose(struct journal_member *m, struct journal_proposal *ret)
 {
     struct ns_entry e = { .kind = NS_E_RUN };
@@ -90,7 +89,7 @@ static int run_propose(struct journal_member *m, struct journal_proposal *ret)
     int r;
 
     vs_rand_system(&e.count, sizeof(e.count));
-    e.count = lineage_run_id(e.count);
+    e.count = run_id_make(e.count);
     r = member_encode(m, &request, &ret->entry);
     if (r < 0)
         return r;

@@ -5,8 +5,8 @@
 #ifndef VS_META_RESCUE_HISTORY_MARK_H
 #define VS_META_RESCUE_HISTORY_MARK_H
 
+#include "meta/history/salvage_mark.h"
 #include "meta/kv/kv.h"
-#include "meta/model/salvage_mark.h"
 
 /* Each restore or salvage takes its session numbers from a higher block of this size. */
 #define HISTORY_SESSIONS (UINT64_C(1) << 32)

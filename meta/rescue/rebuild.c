@@ -275,7 +275,7 @@ static uint64_t rebuild_origin(const struct meta_rebuild *b, const struct ns_sta
 {
     const uint64_t facts[] = { state->slot,     state->next_ino, state->next_session,
                                state->next_seq, state->files,    state->logical_bytes,
-                               state->run };
+                               state->run,      b->source };
     uint64_t digest = b->registers_digest;
 
     for (unsigned i = 0; i < sizeof(facts) / sizeof(facts[0]); i++)

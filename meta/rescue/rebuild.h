@@ -24,6 +24,7 @@ struct meta_rebuild {
     char dir[META_REBUILD_PATH_MAX];
     char part[META_REBUILD_PATH_MAX + 8];
     struct kv *ns;         /* filled by the caller */
+    uint64_t source;       /* may be set by the caller: it tells equal backups apart */
     struct kv *acceptor;   /* private to rebuild.c from here on */
     unsigned parents_made; /* missing parents of `dir` that were created */
     struct kv_batch *batch;

@@ -243,6 +243,7 @@ static int restore_make(struct restoring *w, const struct meta_restore_config *c
     if (r < 0)
         return r;
     w->rebuild = &rebuild;
+    rebuild.source = (uint64_t)w->ret->made_ns;
     r = restore_fill(w);
     if (r == 0)
         r = history_mark_restore(rebuild.ns);

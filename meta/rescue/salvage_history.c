@@ -114,7 +114,7 @@ static struct stamp legacy_root(const struct salvage_history *h)
 
     if (h->snapshot != NULL)
         digest = vs_crc64(0, h->snapshot->note->id.b, VS_ID_BYTES);
-    return (struct stamp){ lineage_run_id(digest), h->state.slot };
+    return (struct stamp){ run_id_make(digest), h->state.slot };
 }
 
 /* Note what is known of the history at the end of its log. */

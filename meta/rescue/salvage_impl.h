@@ -3,7 +3,7 @@
 #define VS_META_RESCUE_SALVAGE_IMPL_H
 
 #include "meta/model/trash.h"
-#include "meta/rescue/salvage_state.h"
+#include "meta/rescue/salvage_history.h"
 
 /* ---- functions of salvage_stores.c ---- */
 /* Scan the stores in the directories. */
@@ -73,37 +73,6 @@ int salvage_head_chunks(const struct salvage *s, const struct mf_head *head, str
                         size_t *ret_count);
 /* Returns 0 if every chunk can be rebuilt, otherwise -ENOENT. */
 int salvage_head_whole(struct salvage *s, const struct mf_head *head);
-
-/* ---- functions of salvage_history.c ---- */
-/* Fill the namespace from all histories, and make the applier. */
-int salvage_histories_load(struct salvage *s);
-/* Record what the result knows, and that it was salvaged. */
-int salvage_histories_mark(struct salvage *s);
-static inline uint64_t salvage_block(uint64_t session)
-{
-    return session / HISTORY_SESSIONS;
-}
-/* Before cluster format 8, two restores of one backup had the same block. */
-bool salvage_block_has_twins(const struct salvage *s, uint64_t block);
-/* Whoever releases the deletion hold gives up the earlier histories. What is missing of them is no
- * loss. */
-bool salvage_block_is_given_up(const struct salvage *s, uint64_t block);
-
-/* ---- functions of salvage_merge.c ---- */
-int salvage_merge(struct salvage *s, struct kv *theirs, const struct salvage_history *history);
-
-/* ---- functions of salvage_log.c ---- */
-int salvage_log_list(struct salvage *s);
-/* `bytes` has MF_CHUNK_BYTES_MAX. -ENOENT, -VS_ECORRUPT: the record is incomplete. */
-int salvage_log_read(struct salvage *s, const struct salvage_record *record, uint8_t *bytes,
-                     struct tail_record *ret);
-/* Return whether the log of this block has a change that the result lacks. */
-bool salvage_log_has_news(const struct salvage *s, uint64_t block);
-/* These report losses: the slots between the two, and changes that no history has reached. */
-void salvage_log_report_gap(struct salvage *s, uint64_t slot, uint64_t next);
-void salvage_log_report_unused(struct salvage *s);
-/* Add the ids of the records that were applied. */
-int salvage_log_add_used(const struct salvage *s, struct lineage *l);
 
 /* ---- functions of salvage_fallback.c ---- */
 /* Set s->fallback, once. -ENOMEM. */

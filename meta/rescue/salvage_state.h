@@ -3,6 +3,7 @@
 #ifndef VS_META_RESCUE_SALVAGE_STATE_H
 #define VS_META_RESCUE_SALVAGE_STATE_H
 
+#include "meta/history/log_tree.h"
 #include "meta/model/fence_state.h"
 #include "meta/model/manifest.h"
 #include "meta/model/place_value.h"
@@ -10,7 +11,6 @@
 #include "meta/model/segment_note.h"
 #include "meta/names/apply.h"
 #include "meta/rescue/history_mark.h"
-#include "meta/rescue/log_tree.h"
 #include "meta/rescue/rebuild.h"
 #include "meta/rescue/salvage.h"
 #include "node/disk/scan.h"

@@ -105,7 +105,7 @@ static int spans_select(struct tail *t)
             continue;
         record->is_used |= !goes_by_run(t, record);
         if (t->ignores_runs) {
-            span.run = LINEAGE_RUN_ANY;
+            span.run = RUN_ANY;
             span.begins_run = false;
         }
         r = log_spans_add(&t->spans, &span);
@@ -237,6 +237,14 @@ static int path_apply(struct tail *t, struct ns_apply *apply)
     return 0;
 }
 
+/* A backup may end with the no-op of a leader that has not begun its run yet. */
+static struct stamp last_change(const struct ns_state *state)
+{
+    if (state->run != 0)
+        return (struct stamp){ state->run, state->run_slot };
+    return (struct stamp){ 0, state->slot - (state->slot > 0) };
+}
+
 int salvage_tail_apply(struct salvage *s)
 {
     VS_AUTO_FREE uint8_t *bytes = malloc(MF_CHUNK_BYTES_MAX);
@@ -263,7 +271,7 @@ int salvage_tail_apply(struct salvage *s)
     if (r == 0)
         r = spans_select(&t);
     if (r == 0)
-        r = log_tree_build(&t.tree, &t.spans, (struct stamp){ state.run, state.slot });
+        r = log_tree_build(&t.tree, &t.spans, last_change(&state), state.slot);
     if (r == 0)
         r = ns_apply_new(&apply, s->rebuild.ns);
     if (r == 0) {

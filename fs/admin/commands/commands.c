@@ -303,11 +303,11 @@ const struct cli_command cli_commands[] = {
       "--full --key-file --endpoint --credentials --region",
       "recover from missing, damaged or old metadata",
       "Finds the nodes in the configuration, the old metadata and the mounted file systems, shows "
-      "its plan, and asks. Current metadata is left alone. Other metadata is set aside, and "
-      "rebuilt from the nodes; nothing is deleted. Without a terminal it needs --yes. On a storage "
-      "machine of a cluster from vstackfs setup it needs no --yes, and each NAME is a machine "
-      "whose replica is lost, or a machine or node that is gone. The exit status is 0 only if "
-      "nothing is lost. See RECOVERY.md.",
+      "its plan, and asks. Current metadata gets the changes that only the nodes have. Other "
+      "metadata is set aside, and rebuilt from the nodes; nothing is deleted. Without a terminal "
+      "it needs --yes. On a storage machine of a cluster from vstackfs setup a rebuild needs no "
+      "--yes, and each NAME is a machine whose replica is lost, or a machine or node that is "
+      "gone. The exit status is 0 only if nothing is lost. See RECOVERY.md.",
       "vstackfs recover\n"
       "vstackfs recover --yes --data /srv/meta --disk /mnt/disk1 --disk /mnt/disk2\n"
       "vstackfs recover --dir /srv/vstack\n"

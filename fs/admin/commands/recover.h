@@ -15,9 +15,9 @@
 #include "fs/admin/commands/salvage.h"
 #include "fs/admin/setup/recover_plan.h"
 #include "fs/admin/setup/units.h"
+#include "meta/history/lineage.h"
+#include "meta/history/salvage_mark.h"
 #include "meta/model/fence_state.h"
-#include "meta/model/lineage.h"
-#include "meta/model/salvage_mark.h"
 #include "meta/model/schema.h"
 #include "meta/rescue/node_search.h"
 

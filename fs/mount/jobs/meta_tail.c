@@ -65,31 +65,6 @@ static size_t front_len(const struct meta_tail *t, uint64_t *ret_upto)
     return len;
 }
 
-/* Say whether a user would miss any of these entries. */
-static bool has_needed_entry(const void *entries, size_t len)
-{
-    struct vs_rd rd = vs_rd_init(entries, len);
-    struct tail_entry e;
-
-    while (tail_entry_next(&rd, &e) > 0)
-        if (!tail_is_dispensable(&e))
-            return true;
-    return false;
-}
-
-/* Return the slot of the last of these entries that changes the keys of the store; 0: none does. */
-static uint64_t last_keys_slot(const void *entries, size_t len)
-{
-    struct vs_rd rd = vs_rd_init(entries, len);
-    struct tail_entry e;
-    uint64_t slot = 0;
-
-    while (tail_entry_next(&rd, &e) > 0)
-        if (tail_changes_keys(&e))
-            slot = e.slot;
-    return slot;
-}
-
 /* Remove entries that are on the stores now from the front of `pending`. The caller holds the
  * lock. */
 static void front_drop(struct meta_tail *t, size_t len, uint64_t upto, uint64_t stored)
@@ -99,7 +74,7 @@ static void front_drop(struct meta_tail *t, size_t len, uint64_t upto, uint64_t 
     t->pending.len -= len;
     t->state.durable = upto;
     t->state.stored += stored;
-    if (!has_needed_entry(t->pending.data, t->pending.len))
+    if (!tail_has_needed_entry(t->pending.data, t->pending.len))
         t->state.needed_ns = 0;
 }
 
@@ -422,9 +397,9 @@ static int follow(struct meta_tail *t, uint32_t wait_ms)
     if (err == 0 && !r.reset && r.slot < r.after)
         r.slot = r.after;
     now_ns = vs_now_ns(&vs_clock_system);
-    needed = err == 0 && (r.reset || has_needed_entry(r.bytes.data, r.bytes.len));
+    needed = err == 0 && (r.reset || tail_has_needed_entry(r.bytes.data, r.bytes.len));
     if (err == 0 && t->fs->key != NULL)
-        keys_slot = r.reset ? r.slot : last_keys_slot(r.bytes.data, r.bytes.len);
+        keys_slot = r.reset ? r.slot : tail_last_keys_slot(r.bytes.data, r.bytes.len);
     pthread_mutex_lock(&t->lock);
     if (err == 0 && !r.reset)
         err = vs_buf_append(&t->pending, r.bytes.data, r.bytes.len,

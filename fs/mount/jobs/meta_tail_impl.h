@@ -4,7 +4,6 @@
 
 #include "fs/mount/jobs/meta_tail.h"
 #include "fs/mount/jobs/tail_resume.h"
-#include "meta/model/lineage.h"
 
 struct meta_tail {
     struct vsfs *fs;

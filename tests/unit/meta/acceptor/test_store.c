@@ -93,12 +93,15 @@ static void the_incarnation_rises_with_every_open(void **state)
     struct fixture *f = *state;
 
     assert_int_equal(acceptor_identity(f->store)->inc, 1);
-    for (uint32_t inc = 2; inc < 5; inc++) {
+    for (unsigned n = 0; n < 3; n++) {
+        const uint32_t before = acceptor_identity(f->store)->inc;
+
         reopen(f);
-        assert_int_equal(acceptor_identity(f->store)->inc, inc);
+        assert_true(acceptor_identity(f->store)->inc > before);
         assert_int_equal(acceptor_identity(f->store)->pid, 1);
         assert_int_equal(vs_id_cmp(&acceptor_identity(f->store)->cluster, &f->cluster), 0);
     }
+    assert_true(acceptor_identity(f->store)->inc > 4); /* The steps are random. */
 }
 
 static void a_store_is_made_only_once(void **state)
@@ -246,7 +249,7 @@ static void a_member_keeps_its_promise_over_a_start_and_each_record_its_ballot(v
     promised = acceptor_promised(f->store);
     assert_int_equal(paxos_ballot_cmp(&promised, &high), 0);
     assert_int_equal(acceptor_first_slot(f->store), 4);
-    assert_int_equal(acceptor_identity(f->store)->inc, 2);
+    assert_true(acceptor_identity(f->store)->inc > 1);
     assert_int_equal(acceptor_records_scan(f->store, 1, record_seen, &seen), 0);
     assert_int_equal(seen.count, 2); /* slot 1 is forgotten */
     assert_int_equal(seen.slot[0], 5);

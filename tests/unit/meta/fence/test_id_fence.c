@@ -97,7 +97,7 @@ static int reserve_id(struct fixture *f)
 
 static bool has_hold(struct fixture *f)
 {
-    return collect_is_braked(&(struct collect_env){ .meta = f->rig->meta }) == 1;
+    return collect_is_braked(&(struct collect_env){ .meta = f->rig->meta }) > 0;
 }
 
 /* collect_delete() would stop at the deletion hold, before the gate. */

@@ -51,8 +51,8 @@ static struct ns_attr make_attr(void)
 
 static void make_state(union record *r)
 {
-    r->state =
-        (struct ns_state){ { "cluster" }, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, false, false };
+    r->state = (struct ns_state){ { "cluster" }, 1,     2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
+                                  false,         false, 0, 0, 0 };
 }
 
 static void make_with_acls(union record *r)
@@ -68,7 +68,18 @@ static void make_encrypted(union record *r)
 
 static void make_inode(union record *r)
 {
-    r->inode = (struct ns_inode){ make_attr(), 21, 22, 23, 24 };
+    r->inode = (struct ns_inode){ make_attr(), 21, 22, 23, 24, { 0, 0 } };
+}
+
+static void make_with_runs(union record *r)
+{
+    r->state = (struct ns_state){ .has_acls = true, .first_run = 1, .run = 2, .run_slot = 3 };
+}
+
+static void make_stamped(union record *r)
+{
+    make_inode(r);
+    r->inode.stamp = (struct stamp){ 25, 26 };
 }
 
 static void make_link(union record *r)
@@ -142,7 +153,8 @@ static const struct {
     { make_item, NS_T_COOKIE },     { make_session, NS_T_SESSION }, { make_owned, NS_T_SESSION },
     { make_node, NS_T_NODE },       { make_retry, NS_T_RETRY },     { make_number, NS_T_NUMBERS },
     { make_drained, NS_T_NODE },    { make_mount, NS_T_MOUNT },     { make_reader, NS_T_MOUNT },
-    { make_encrypted, NS_T_STATE }, { make_with_acls, NS_T_STATE },
+    { make_encrypted, NS_T_STATE }, { make_with_acls, NS_T_STATE }, { make_with_runs, NS_T_STATE },
+    { make_stamped, NS_T_INODE },
 };
 #define RECORDS (sizeof(records) / sizeof(records[0]))
 
@@ -238,7 +250,7 @@ static void every_truncated_longer_or_newer_record_is_refused(void **state)
         assert_int_equal(vs_buf_append(&buf, "", 1, SIZE_MAX), 0);
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back),
                          -VS_ECORRUPT);
-        buf.data[0] = 4;
+        buf.data[0] = 5;
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back), -VS_ENEWER);
     }
     vs_buf_close(&buf);

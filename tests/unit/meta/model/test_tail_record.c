@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#define RUN_BYTES (8 + 1) /* what format 3 adds */
+
 #include "common/base/crc.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
@@ -51,7 +53,8 @@ static void a_record_comes_back_as_it_went_in(void **state)
         struct vs_rd rd;
 
         assert_int_equal(tail_record_encode(&t, &b), 0);
-        assert_int_equal(b.len + sizeof(uint32_t), TAIL_HEAD_BYTES + entries.len); /* no effects */
+        assert_int_equal(b.len + sizeof(uint32_t),
+                         TAIL_HEAD_BYTES - RUN_BYTES + entries.len); /* no effects */
         assert_int_equal(tail_record_decode(b.data, b.len, &got), 0);
         assert_memory_equal(&got.cluster, &t.cluster, sizeof(t.cluster));
         assert_int_equal(got.continues, 9);
@@ -87,7 +90,7 @@ static void a_record_has_the_effects_of_three_tables(void **state)
     t.effects = effect.data;
     t.effects_len = effect.len;
     assert_int_equal(tail_record_encode(&t, &b), 0);
-    assert_int_equal(b.len, TAIL_HEAD_BYTES + entries.len + effect.len);
+    assert_int_equal(b.len, TAIL_HEAD_BYTES - RUN_BYTES + entries.len + effect.len);
     assert_int_equal(tail_record_decode(b.data, b.len, &got), 0);
     assert_true(got.has_effects);
     assert_int_equal(got.effects_len, sizeof(expected) - 1);
@@ -163,7 +166,7 @@ static void a_record_whose_slots_are_not_what_it_says_is_refused(void **state)
     assert_int_equal(tail_record_encode(&t, &b), 0);
     assert_int_equal(decode_with(&b, 0, "VSTL", 4), 0);
     assert_int_equal(decode_with(&b, 0, "VSTM", 4), -VS_ECORRUPT);
-    assert_int_equal(decode_with(&b, format_at, "\x03", 1), -VS_ENEWER);
+    assert_int_equal(decode_with(&b, format_at, "\x04", 1), -VS_ENEWER);
     assert_int_equal(decode_with(&b, format_at, zero, 1), -VS_ECORRUPT);
     assert_int_equal(decode_with(&b, after_at, "\x06", 1), -VS_ECORRUPT);
     assert_int_equal(decode_with(&b, after_at, many, 8), -VS_ECORRUPT);

@@ -217,7 +217,7 @@ static void a_namespace_of_a_newer_program_is_not_opened(void **state)
     (void)f;
     assert_int_equal(kv_mem_new(&kv), 0);
     assert_int_equal(kv_batch_new(&b), 0);
-    kv_batch_put(b, "A", 1, "\x04", 1);
+    kv_batch_put(b, "A", 1, "\x05", 1);
     assert_int_equal(kv_write(kv, b, false), 0);
     assert_int_equal(ns_apply_new(&a, kv), -VS_ENEWER);
     kv_batch_free(b);

@@ -29,18 +29,18 @@ static int teardown(void **state)
 
 /* ---- rules ---- */
 
-/* Its first entry, then one of its own at each start. */
+/* Its first entry, then one of its own at each start, and a RUN before its first change. */
 static void a_replica_alone_leads_at_once(void **state)
 {
     struct journal_rig *f = *state;
 
     assert_int_equal(journal_rig_last_slot(f), 2);
     assert_true(journal_rig_reserve(f, 10) >= NS_INO_FIRST);
-    assert_int_equal(journal_rig_last_slot(f), 3);
+    assert_int_equal(journal_rig_last_slot(f), 4);
     journal_rig_close(f);
     journal_rig_open(f);
-    assert_int_equal(journal_rig_last_slot(f), 4);
-    assert_int_equal(journal_member_applied(f->journal), 4);
+    assert_int_equal(journal_rig_last_slot(f), 5);
+    assert_int_equal(journal_member_applied(f->journal), 5);
 }
 
 struct peek {
@@ -69,7 +69,7 @@ static void a_change_is_in_the_log_before_it_is_answered(void **state)
     p.req.waiter = &p.w;
     journal_member_change(f->journal, &p.req);
     journal_waiter_wait(&p.w);
-    assert_int_equal(p.slot_seen, 3);
+    assert_int_equal(p.slot_seen, 4);
 }
 
 /* A write of the acceptor that takes until it is let go. */
@@ -171,8 +171,10 @@ static void an_entry_that_cannot_be_encoded_takes_no_slot(void **state)
         .kind = NS_E_UNLINK, .parent = 1, .name = name, .name_len = sizeof(name)
     };
     struct meta_req r = { .op = META_CHANGE, .entry = &entry };
-    uint64_t slot = journal_rig_last_slot(f);
+    uint64_t slot;
 
+    journal_rig_reserve(f, 1); /* It begins the run. */
+    slot = journal_rig_last_slot(f);
     memset(name, 'n', sizeof(name));
     assert_true(journal_rig_run(f, &r) < 0);
     assert_int_equal(journal_rig_last_slot(f), slot);
@@ -197,6 +199,7 @@ static void a_refused_change_answers_its_errno_and_is_replayed_as_refused(void *
 static void a_session_is_of_this_incarnation(void **state)
 {
     struct journal_rig *f = *state;
+    uint32_t inc;
     struct ns_entry entry = { .kind = NS_E_SESSION_OPEN, .count = 4 };
     struct meta_req r = { .op = META_CHANGE, .entry = &entry };
     struct vs_buf bytes = { 0 };
@@ -214,12 +217,12 @@ static void a_session_is_of_this_incarnation(void **state)
         acceptor_slot_key(journal_rig_last_slot(f), key);
         assert_int_equal(kv_get(f->acceptor, key, sizeof(key), &bytes), 0);
         assert_int_equal(acceptor_decode(bytes.data, bytes.len, acceptor_slot_fields, &slot), 0);
-        assert_int_equal(slot.ballot.inc, 2);
+        inc = slot.ballot.inc;
         assert_int_equal(ns_entry_decode(slot.entry, slot.entry_len, &logged, &ids), 0);
     }
     assert_int_equal(logged.kind, NS_E_SESSION_OPEN);
     assert_int_equal(logged.pid, 1);
-    assert_int_equal(logged.inc, 2);
+    assert_true(inc > 1 && logged.inc == inc);
     free(ids);
     vs_buf_close(&bytes);
 }

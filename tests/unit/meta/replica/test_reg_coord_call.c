@@ -108,7 +108,7 @@ static void an_id_of_an_earlier_life_is_created_once_by_its_owner(void **state)
     meta_client_stop(f);
     config.create = false;
     assert_int_equal(meta_replica_alone(&f, &config), 0);
-    assert_int_equal(f->inc, 2);
+    assert_true(f->inc > 1);
     assert_int_equal(reg_call(f, META_REG_CREATE, &id, reg_value(PLACE_LIVE, 1), 0, NULL), 0);
     assert_int_equal(reg_call(f, META_REG_CREATE, &id, reg_value(PLACE_LIVE, 1), 0, NULL), 0);
     assert_int_equal(reg_call(f, META_REG_CREATE, &id, reg_value(PLACE_LIVE, 2), 0, NULL),

@@ -5,13 +5,13 @@
  * files. docs/FORMAT.md, "Histories", has the bytes.
  *
  * Pure. */
-#ifndef VS_META_MODEL_SALVAGE_MARK_H
-#define VS_META_MODEL_SALVAGE_MARK_H
+#ifndef VS_META_HISTORY_SALVAGE_MARK_H
+#define VS_META_HISTORY_SALVAGE_MARK_H
 
 #include "common/base/buf.h"
 #include "meta/model/types.h"
 
-/* The mark is this attribute of NS_INO_TAIL. Metadata that was never salvaged has none. */
+/* The mark is this attribute of NS_INO_TAIL. The release of a deletion hold may write it, too. */
 #define SALVAGE_MARK_XATTR "user.vstack.salvage"
 /* Metadata with this attribute was rebuilt without a lineage, and may lack any change. */
 #define LEGACY_MARK_XATTR  "user.vstack.history"

@@ -1,7 +1,7 @@
 /* Simulates the decisions about histories (lineage.h, log_tree.h) with restarts, rollbacks, absent
  * disks and random clocks. The oracle knows the true parent of every change. */
+#include "meta/history/log_tree.h"
 #include "meta/model/entry.h"
-#include "meta/rescue/log_tree.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -77,7 +77,7 @@ static void restart(struct world *w)
 {
     append(&w->now, NS_E_NOP, 0);
     w->now.inc += 1 + roll(w, 1u << 20);
-    w->now.run = lineage_run_id((uint64_t)nrand48(w->dice) << 32 | roll(w, 1u << 30));
+    w->now.run = run_id_make((uint64_t)nrand48(w->dice) << 32 | roll(w, 1u << 30));
     append(&w->now, NS_E_RUN, 0);
 }
 
@@ -261,7 +261,7 @@ static void check_recovery(struct world *w)
         assert_int_equal(
             log_spans_split(&spans, &w->records[i].rec, vs_id_seq(&w->records[i].id), i), 0);
     log_spans_sort(&spans);
-    assert_int_equal(log_tree_build(&tree, &spans, (struct stamp){ 0, 0 }), 0);
+    assert_int_equal(log_tree_build(&tree, &spans, (struct stamp){ 0, 0 }, 0), 0);
     for (size_t rank = 0; (tip = log_tree_tip(&tree, rank)) != NULL; rank++) {
         struct history other = { .files = { 0 } };
 
@@ -303,14 +303,14 @@ static void no_history_catches_up_and_no_logged_file_is_dropped(void **state)
 static void a_record_without_a_run_continues_any_run_up_to_a_gap(void **state)
 {
     struct log_span at[] = { { .run = 7, .first = 11, .last = 12, .last_change = 12 },
-                             { .run = LINEAGE_RUN_ANY, .first = 13, .last = 14, .last_change = 14 },
+                             { .run = RUN_ANY, .first = 13, .last = 14, .last_change = 14 },
                              { .run = 8, .first = 15, .last = 15, .last_change = 15 },
                              { .run = 7, .first = 16, .last = 17, .last_change = 17 } };
     const struct log_spans spans = { .at = at, .count = 4 };
     struct log_tree tree = { .count = 0 };
 
     (void)state;
-    assert_int_equal(log_tree_build(&tree, &spans, (struct stamp){ 7, 10 }), 0);
+    assert_int_equal(log_tree_build(&tree, &spans, (struct stamp){ 7, 10 }, 10), 0);
     assert_int_equal(log_tree_tip(&tree, 0)->last, 14);
     assert_null(log_tree_tip(&tree, 1));
     free(tree.at);

@@ -1,5 +1,5 @@
 /* lineage: see the header. Pure. */
-#include "meta/model/lineage.h"
+#include "meta/history/lineage.h"
 #include "common/base/array.h"
 #include "common/base/assert.h"
 #include <string.h>
@@ -62,13 +62,6 @@ void lineage_close(struct lineage *l)
     *l = (struct lineage){ .legacy_seq = 0 };
 }
 
-uint64_t lineage_run_id(uint64_t bits)
-{
-    if (bits == 0 || bits == LINEAGE_RUN_ANY)
-        return 1;
-    return bits;
-}
-
 uint64_t lineage_owner(uint16_t pid, uint32_t inc)
 {
     return (uint64_t)pid << 32 | inc;
@@ -81,7 +74,7 @@ static uint64_t owner_of(const struct vs_id *id)
 
 int lineage_add_run(struct lineage *l, struct stamp last)
 {
-    VS_ASSERT(last.run == lineage_run_id(last.run));
+    VS_ASSERT(last.run == run_id_make(last.run));
     return map_raise(&l->runs, last.run, last.slot);
 }
 

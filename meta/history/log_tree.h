@@ -1,19 +1,19 @@
 /* log_tree: finds the ways in which the metadata log continues a snapshot.
  *
- * After a rollback, two runs (meta/model/lineage.h) continue the same slot, and the nodes may have
- * the records of both. So the log is a tree. Each path from the snapshot to a *tip* is one history.
- * A record that does not name its run, as before cluster format 11, continues any run.
+ * After a rollback, two runs (meta/history/lineage.h) continue the same slot, and the nodes may
+ * have the records of both. So the log is a tree. Each path from the snapshot to a *tip* is one
+ * history. A record that does not name its run, as before cluster format 11, continues any run.
  *
  * Pure. The only error is -ENOMEM. */
-#ifndef VS_META_RESCUE_LOG_TREE_H
-#define VS_META_RESCUE_LOG_TREE_H
+#ifndef VS_META_HISTORY_LOG_TREE_H
+#define VS_META_HISTORY_LOG_TREE_H
 
-#include "meta/model/lineage.h"
+#include "meta/history/lineage.h"
 #include "meta/model/tail_record.h"
 
 /* The consecutive slots of one record that belong to one run. */
 struct log_span {
-    uint64_t run; /* LINEAGE_RUN_ANY: unknown */
+    uint64_t run; /* RUN_ANY: unknown */
     uint64_t first, last;
     uint64_t last_change; /* the last slot that is not a no-op, or 0 */
     bool begins_run;      /* It has the entry RUN, and the no-ops just before that. */
@@ -48,8 +48,10 @@ struct log_tree {
     size_t count, cap;
 };
 
-/* `start` is the snapshot's run, or 0, and its slot. There is at least one tip afterwards. */
-int log_tree_build(struct log_tree *ret, const struct log_spans *spans, struct stamp start);
+/* `start` is the snapshot's last change, with run 0 if it has no runs. Only no-ops follow it up to
+ * the snapshot's `slot`. There is at least one tip afterwards. */
+int log_tree_build(struct log_tree *ret, const struct log_spans *spans, struct stamp start,
+                   uint64_t slot);
 /* Return the tip with the `rank`th highest sequence number, from 0, or NULL. */
 const struct log_branch *log_tree_tip(const struct log_tree *t, size_t rank);
 /* Return the last slot of the span that lies on the path to `tip`, if the span has the slot after

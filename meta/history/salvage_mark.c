@@ -1,5 +1,5 @@
 /* salvage_mark: see the header. Pure. */
-#include "meta/model/salvage_mark.h"
+#include "meta/history/salvage_mark.h"
 #include "common/base/assert.h"
 #include "meta/model/fields.h"
 

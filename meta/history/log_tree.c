@@ -1,5 +1,5 @@
 /* log_tree: see the header. Pure. */
-#include "meta/rescue/log_tree.h"
+#include "meta/history/log_tree.h"
 #include "common/base/array.h"
 #include "common/base/assert.h"
 
@@ -17,7 +17,7 @@ int log_spans_add(struct log_spans *l, const struct log_span *span)
 int log_spans_split(struct log_spans *l, const struct tail_record *rec, uint64_t seq, size_t record)
 {
     struct vs_rd rd = vs_rd_init(rec->entries, rec->entries_len);
-    struct log_span span = { .run = rec->has_run ? rec->run : LINEAGE_RUN_ANY,
+    struct log_span span = { .run = rec->has_run ? rec->run : RUN_ANY,
                              .first = rec->after + 1,
                              .seq = seq,
                              .record = record };
@@ -67,7 +67,7 @@ void log_spans_sort(struct log_spans *l)
 
 static bool run_matches(uint64_t of_span, uint64_t run)
 {
-    return of_span == run || of_span == LINEAGE_RUN_ANY;
+    return of_span == run || of_span == RUN_ANY;
 }
 
 static bool span_continues(const struct log_span *span, uint64_t run, uint64_t slot)
@@ -76,13 +76,11 @@ static bool span_continues(const struct log_span *span, uint64_t run, uint64_t s
 }
 
 static int branch_add(struct log_tree *t, const struct log_spans *spans, struct stamp after,
-                      size_t parent)
+                      uint64_t slot, size_t parent)
 {
-    struct log_branch b = { .run = after.run,
-                            .first = after.slot + 1,
-                            .last = after.slot,
-                            .parent = parent,
-                            .is_tip = true };
+    struct log_branch b = {
+        .run = after.run, .first = after.slot + 1, .last = slot, .parent = parent, .is_tip = true
+    };
 
     for (const struct log_span *span = spans->at; span < spans->at + spans->count; span++) {
         if (!span_continues(span, b.run, b.last))
@@ -114,20 +112,22 @@ static bool span_leaves(const struct log_span *span, const struct log_branch *b)
     return span->begins_run && is_adjacent && run_matches(span->parent, b->run);
 }
 
-int log_tree_build(struct log_tree *ret, const struct log_spans *spans, struct stamp start)
+int log_tree_build(struct log_tree *ret, const struct log_spans *spans, struct stamp start,
+                   uint64_t slot)
 {
-    int r = branch_add(ret, spans, start, 0);
+    int r = branch_add(ret, spans, start, slot, 0);
 
     /* Each run is added once, so this ends even if the records contradict each other. */
     for (size_t i = 0; r == 0 && i < ret->count; i++)
         for (size_t k = 0; r == 0 && k < spans->count; k++) {
             const struct log_span *span = &spans->at[k];
+            const struct stamp before = { span->run, span->first - 1 };
 
             if (!span_leaves(span, &ret->at[i]) || tree_has_run(ret, span->run))
                 continue;
             if (span->first > ret->at[i].last_change)
                 ret->at[i].is_tip = false;
-            r = branch_add(ret, spans, (struct stamp){ span->run, span->first - 1 }, i);
+            r = branch_add(ret, spans, before, before.slot, i);
         }
     return r;
 }

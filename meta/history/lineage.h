@@ -8,19 +8,11 @@
  * metadata. docs/internals/HISTORIES.md explains the design; docs/FORMAT.md has the bytes.
  *
  * Pure. Threads: one writer, or any number of readers. */
-#ifndef VS_META_MODEL_LINEAGE_H
-#define VS_META_MODEL_LINEAGE_H
+#ifndef VS_META_HISTORY_LINEAGE_H
+#define VS_META_HISTORY_LINEAGE_H
 
 #include "common/base/id.h"
-#include <stddef.h>
-
-/* No run has this id, nor 0. */
-#define LINEAGE_RUN_ANY UINT64_MAX
-
-/* All zero: the change is older than the first run. */
-struct stamp {
-    uint64_t run, slot;
-};
+#include "meta/model/attr.h"
 
 /* Content that a salvage has found on the nodes, but in no log. No lineage covers it. */
 #define STAMP_UNLOGGED ((struct stamp){ .run = 0, .slot = 1 })
@@ -48,8 +40,6 @@ struct lineage {
 
 void lineage_close(struct lineage *l);
 
-/* Return a run id that is made from these random or hashed bits. */
-uint64_t lineage_run_id(uint64_t bits);
 uint64_t lineage_owner(uint16_t pid, uint32_t inc);
 
 /* These four return 0 or -ENOMEM. None of them makes the lineage forget anything. */
