@@ -1,16 +1,17 @@
-"""Restores whose result is checked. They need a current mirror on a disk, so only fixed sequences use them."""
+"""Restores whose result is checked. They need a certain layout, so only fixed sequences use them."""
 import os
 import subprocess
 from pathlib import Path
 
 import accidents
 import administrator
+import file_tools
 from administrator import call_of, execute
 from census import has_content, walk
 from host import Interruption
 from layouts import must
 from ledger import MIRROR_STATE
-from machine import Violation
+from machine import DAY_S, Violation
 from sandbox import OLD_PROGRAMS
 from scene import Setup
 
@@ -108,3 +109,32 @@ def restore_old_mirror(scene, dice):
     run_old('umount', library)
     administrator.pass_days(scene, 60)
     check_restore(scene, dice, scene.main.mountpoint, copies, mirror=mirror)
+
+
+def recover_histories(scene, dice):
+    """Each round restores an older backup, writes under a wrong clock, and recovers, with the metadata or without."""
+    library, data, written = scene.main.mountpoint, ('--data', scene.main.data), {}
+
+    def write():
+        name, content = f'history-{len(written)}.bin', scene.new_content(dice)
+        accidents.set_clock_error(scene, dice.choice((-3650, -365, -1, 0, 10, 365)) * DAY_S)
+        file_tools.write_file(scene, f'{library}/{name}', content)
+        written[name] = content
+
+    for number in range(3):
+        backup = f'/mnt/card/history-{number}.backup'
+        must(scene, call_of(scene, 'backup', backup, options=[('--mount', library)]))
+        write()
+        administrator.shut_down(scene)
+        must(scene, call_of(scene, 'restore', backup, options=[data, ('--set-aside', None)]))
+        administrator.boot(scene)
+        write()
+        administrator.shut_down(scene)
+        if number == 1:
+            scene.run_patiently(['mv', scene.main.data + '/meta', scene.main.data + '/meta.lost'])
+        must(scene, call_of(scene, 'recover', options=[data, ('--yes', None)]))
+        administrator.boot(scene)
+        if missed := unreadable(library, written):
+            raise Violation('recover dropped a file of one history', missed)
+    accidents.set_clock_error(scene, 0)
+    scene.backlog.clear()

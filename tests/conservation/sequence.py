@@ -25,6 +25,7 @@ STEPS = {
     'restore_into_scratch': (restores.restore_into_scratch, 0),
     'repair_three_disks': (restores.repair_three_disks, 0),
     'restore_old_mirror': (restores.restore_old_mirror, 0),
+    'recover_histories': (restores.recover_histories, 0),
     'boot': (administrator.boot, 1),
     'rebuild_metadata': (administrator.recover, 0.5),
     'pause': (administrator.pause, 1),

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -22,6 +22,7 @@
 # alarms.tar.xz is a data directory with a silent hold, an alarm and running time; beside it is a mirror with checksums and settings.
 # raised.tar.xz is a data directory whose nodes have version 3 of store.id.
 # lineage.tar.xz has only nodes, with two histories; the later one was salvaged from the other, and its clock was behind.
+# runs.tar.xz is a data directory that was rolled back, and whose nodes have both histories; its manifest is the tree after the merge.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -238,6 +239,34 @@ make_lineage() {
     pack lineage
 }
 
+make_runs() {
+    vs_mount
+    lines 1 2000 >"$MNT/first.ts"
+    vs_umount
+    cp -a "$DATA/meta" "$WORK/meta"
+    mv "$DATA"/nodes/n{3..5} "$WORK/"
+    vs_mount
+    mv "$MNT/first.ts" "$MNT/renamed.ts"
+    lines 2 2000 >"$MNT/second.ts"
+    vs_umount
+    rm -r "$DATA/meta"
+    mv "$DATA"/nodes/n{1,2} "$WORK/"
+    mv "$WORK"/n{3..5} "$DATA/nodes/"
+    mv "$WORK/meta" "$DATA/"
+    vs_mount
+    for n in {1..6}; do
+        lines $((n + 2)) 2000 >"$MNT/later-$n.ts"
+        await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
+    done
+    vs_umount
+    mv "$WORK"/n{1,2} "$DATA/nodes/"
+    pack runs
+    vs recover --yes --data "$DATA" --disk "$DATA"
+    vs_mount
+    describe runs
+    vs_umount
+}
+
 make_fence() {
     vs_mount
     mkdir "$DATA/nodes/n6"
@@ -355,7 +384,7 @@ make_retries() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

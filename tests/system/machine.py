@@ -405,7 +405,7 @@ class Cluster(Machine):
         self.wait_for('the newest cluster format', self.has_newest_format)
 
     def has_newest_format(self):
-        """Rebuilt replicas begin with format 1 (docs/operations/RECOVERY.md)."""
+        """New replicas begin with format 1 (docs/operations/UPGRADING.md)."""
         with contextlib.suppress(OSError):
             healths = [json.load(urllib.request.urlopen(meta['url'] + '/health')) for meta in self.members()['metas']]
             return all(health['format'] == health['max_format'] for health in healths)

@@ -11,7 +11,5 @@ conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps mount_d
 finds 'mount --bind' "$CASE_DIR/steps"
 # A mirror repairs a library that has lost three disks. With a rotten copy, it fills a scratch library.
 conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps 'repair_three_disks:1 restore_into_scratch:1'
-# One recovery after another under wrong clocks, and a merge after a restore.
-conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps 'write:1 destroy_system_disk:1 rebuild_metadata:1
-    jump_clock:1 write:2 backup:1 write:3 restore+--data+--set-aside:1 jump_clock:2 jump_clock:3 write:4 recover+--yes:1 write:5
-    destroy_system_disk:2 rebuild_metadata:2'
+# One recovery after another, of histories with wrong clocks.
+conservation_test "$BUILD" --shorten 0 --seeds 3 --layouts disks --steps recover_histories:1

@@ -48,21 +48,21 @@ kept=0
 vs_mount
 mkdir "$MNT/Series"
 echo "a sentence" >"$MNT/Series/tvshow.nfo"
-typed docs/operations/RECOVERY.md "### Back up the metadata"
+typed docs/reference/REBUILDING.md "## Back up the metadata"
 for how in damaged gone; do
-    for section in "### Restore from a backup" "### Salvage from the nodes"; do
+    for section in "## Restore from a backup" "## Salvage from the nodes"; do
         for state in mounted unmounted; do
             echo "== $how, $state: $section"
             await "$PATIENCE_S" nodes_have_all_metadata
             [ $state = mounted ] || vs_umount
             damage $how
             if [ $state = mounted ]; then
-                typed docs/operations/RECOVERY.md "$section"
+                typed docs/reference/REBUILDING.md "$section"
             else
                 : >"$CASE_DIR/said"
                 refute vstackfs "$MNT"
                 grep -q "vstackfs recover" "$CASE_DIR/said" || fail "the mount does not name recover: $(cat "$CASE_DIR/said")"
-                typed docs/operations/RECOVERY.md "$section" umount
+                typed docs/reference/REBUILDING.md "$section" umount
             fi
             same holiday.mkv "$MNT/holiday.mkv"
             equal "the small file" "$(cat "$MNT/Series/tvshow.nfo")" "a sentence"

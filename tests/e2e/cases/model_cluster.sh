@@ -6,3 +6,5 @@
 model_test --modes cluster --shorten 0 --seeds 2001
 ! is_sanitized || exit 0
 model_test --modes cluster --shorten 0 --seeds 2002,2005
+# Two histories with wrong clocks, which `recover` merges
+model_test --modes cluster --shorten 0 --steps 'write:1 fork_histories:5'

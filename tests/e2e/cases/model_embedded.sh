@@ -23,4 +23,4 @@ finds 'to resolve the conflict' "$CASE_DIR/steps"
 # A repair from a mirror, and undo --damaged
 model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 link:1 repair_from_mirror:1 undo_damaged:1'
 # Two histories with wrong clocks, which `recover` merges, three times over
-model_test --modes embedded --shorten 0 --steps 'write:1 write:2 fork_histories:1 delete:1 fork_histories:2 write:3 fork_histories:3'
+model_test --modes embedded --shorten 0 --steps 'write:1 write:2 fork_histories:4 delete:1 fork_histories:7 write:3 fork_histories:8'

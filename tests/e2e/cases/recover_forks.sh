@@ -69,9 +69,15 @@ echo "== vstack-extract does not pretend to have everything"
 refute "$ROOT/node/directory/vstack-extract.py" --list /srv/disk{1,2}
 refute "$ROOT/node/directory/vstack-extract.py" --list /srv/disk{3,4}
 
-echo "== recover merges"
-recover_merges
+echo "== the remedy, as printed"
+merge_and_mount() {
+    confirm_remedy other_history recover
+    recover --yes
+    reports .action none
+    vs_mount
+}
 vs_mount
+cured_by other_history merge_and_mount
 has_both_histories
 await "$PATIENCE_S" status_is .state ok
 vs gc --yes --mount "$MNT"

@@ -181,12 +181,27 @@ for released in "$ROOT"/tests/released/*/{crc64,raised}.tar.xz; do
     rm -rf "$DATA"
 done
 
-# The lineage decides which history is the later one, against their times.
+# The sequence numbers decide which history is the later one, against their times.
 for released in "$ROOT"/tests/released/*/lineage.tar.xz; do
     echo "== $released"
     unpack "$released"
     DATA=$CASE_DIR/lineage
     vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out"
+    vs_mount
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+done
+
+# The runs tell two histories apart that have used the same slots.
+for released in "$ROOT"/tests/released/*/runs.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/runs
+    vs_mount
+    await "$PATIENCE_S" status_is .cause other_history
+    vs_umount
+    vs recover --yes --data "$DATA" --disk "$DATA" >"$CASE_DIR/salvage.out"
     vs_mount
     tree | diff "${released%.tar.xz}.manifest" -
     vs_umount

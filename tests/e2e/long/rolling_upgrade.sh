@@ -6,8 +6,8 @@
 # limit: 3600
 . "$(dirname "$0")/../releases_lib.sh"
 
-declare -A FORMAT_OF=([84c7961]=1 [2f141ed]=2 [1df5161]=4 [d29d0aa7]=7)
-RELEASES=${RELEASES:-84c7961 2f141ed 1df5161 d29d0aa7}
+declare -A FORMAT_OF=([84c7961]=1 [2f141ed]=2 [1df5161]=4 [d29d0aa7]=7 [a7aa1efd]=9)
+RELEASES=${RELEASES:-84c7961 2f141ed 1df5161 d29d0aa7 a7aa1efd}
 ORDERS=${ORDERS:-metas,nodes,mount mount,nodes,metas nodes,metas,mount mount,metas,nodes}
 ELECTIONS_MAX=60
 
