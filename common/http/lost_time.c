@@ -35,6 +35,12 @@ void lost_time_note_sleep(struct lost_time_meter *m, int64_t began_ns, int64_t p
     m->slept_ns += slept_ns < planned_ns ? slept_ns : planned_ns;
 }
 
+void lost_time_note_late_wake(int64_t late_ns)
+{
+    if (late_ns > DELAY_NS_MIN)
+        add_delay(late_ns, vs_now_ns(&vs_clock_system));
+}
+
 void lost_time_update(struct lost_time_meter *m)
 {
     const int64_t now_ns = vs_now_ns(&vs_clock_system);

@@ -31,6 +31,8 @@ struct lost_time_meter {
 
 /* The thread has slept since `began_ns`, and had planned to do so for at most `planned_ns`. */
 void lost_time_note_sleep(struct lost_time_meter *m, int64_t began_ns, int64_t planned_ns);
+/* For a thread without a meter: its timed wait has just ended, `late_ns` after the planned time. */
+void lost_time_note_late_wake(int64_t late_ns);
 /* Report the delays of this thread. Call this before deadlines are checked. */
 void lost_time_update(struct lost_time_meter *m);
 

@@ -330,6 +330,31 @@ static void journal_dispatch(struct journal *j, const struct journal_event *ev)
     }
 }
 
+static int64_t journal_sooner(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* Time in which this process was not scheduled is no evidence against a peer or a disk, so every
+ * timeout that ends a leadership or an election is extended by it. Heartbeats and repetitions keep
+ * their times, because the peers may not have lost any. Safety depends on no timer. */
+static void journal_excuse_lost_time(struct journal *j, int64_t total_ns)
+{
+    const int64_t lost_ns = total_ns - j->lost_ns;
+
+    VS_ASSERT(lost_ns >= 0);
+    j->lost_ns = total_ns;
+    if (lost_ns == 0 || j->members <= 1)
+        return;
+    j->election_ns += lost_ns;
+    if (j->progress_until_ns != 0)
+        j->progress_until_ns += lost_ns;
+    j->leader_seen_ns = journal_sooner(j->leader_seen_ns + lost_ns, j->now_ns);
+    j->stall_ns = journal_sooner(j->stall_ns + lost_ns, j->now_ns);
+    for (unsigned i = 0; i < j->members; i++)
+        j->peer[i].answered_ns = journal_sooner(j->peer[i].answered_ns + lost_ns, j->now_ns);
+}
+
 void journal_step(struct journal *j, const struct journal_event *ev, struct journal_actions *out)
 {
     struct paxos_ballot before = j->promised;
@@ -343,6 +368,7 @@ void journal_step(struct journal *j, const struct journal_event *ev, struct jour
     j->random = ev->random;
     j->is_dirty = j->again = false;
 
+    journal_excuse_lost_time(j, ev->lost_ns);
     journal_dispatch(j, ev);
     journal_acceptor_pump(j);
     journal_candidate_pump(j);
@@ -356,9 +382,13 @@ void journal_step(struct journal *j, const struct journal_event *ev, struct jour
     j->out = NULL;
 }
 
-static int64_t journal_sooner(int64_t a, int64_t b)
+int64_t journal_leader_overdue_ns(const struct journal *j)
 {
-    return a < b ? a : b;
+    const bool has_peers = j->is_open && j->is_member && j->members > 1;
+
+    if (!has_peers || j->role == JOURNAL_LEADING)
+        return INT64_MAX;
+    return j->leader_seen_ns + 3 * JOURNAL_HEARTBEAT_NS;
 }
 
 int64_t journal_wake_ns(const struct journal *j)

@@ -84,6 +84,7 @@ struct journal_proposal {
 struct journal_event {
     enum journal_event_kind kind;
     int64_t now_ns;  /* monotonic time */
+    int64_t lost_ns; /* sum of the time in which this process was not scheduled; never decreases */
     uint64_t random; /* 64 random bits, different for each event */
     uint32_t from;   /* pid of the sender according to the transport */
     const struct journal_msg *msg;
@@ -171,6 +172,9 @@ int journal_start(struct journal *j, int64_t now_ns, uint64_t flushed, uint64_t 
 void journal_step(struct journal *j, const struct journal_event *ev, struct journal_actions *out);
 /* Return the time of the next JOURNAL_EV_TIMER, which may be in the past. */
 int64_t journal_wake_ns(const struct journal *j);
+/* Return the time from which this replica misses a leader, or INT64_MAX. From then on the driver
+ * must measure lost time, because an election timeout does not count it. */
+int64_t journal_leader_overdue_ns(const struct journal *j);
 
 enum journal_role journal_role(const struct journal *j);
 /* Return the pid of the last known leader, or 0. */

@@ -42,6 +42,7 @@ struct journal {
     bool is_member; /* whether this replica is a member of `epoch` */
     unsigned members;
     struct journal_peer peer[JOURNAL_REPLICAS_MAX];
+    int64_t lost_ns; /* of the last event */
 
     /* fields of the acceptor */
     struct paxos_ballot promised;

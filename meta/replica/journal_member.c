@@ -8,7 +8,6 @@
 #include "meta/model/entry.h"
 #include "meta/model/format.h"
 #include "meta/names/feed.h"
-#include "meta/replica/clock_wait.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -190,8 +189,13 @@ static void member_sleep(struct journal_member *m)
     m->is_idle = true;
     while (m->is_lent || (!is_due && !member_has_work(m))) {
         m->is_wanted = m->is_lent;
-        m->sleep_until_ns = m->is_lent ? INT64_MAX : journal_wake_ns(&m->journal);
-        is_due = !clock_wait_until(&m->wake, &m->lock, m->config.clock, m->sleep_until_ns);
+        if (m->is_lent) {
+            m->sleep_until_ns = INT64_MAX;
+            pthread_cond_wait(&m->wake, &m->lock);
+            is_due = false;
+        } else {
+            is_due = member_wait_for_timer(m);
+        }
     }
     m->is_idle = m->is_wanted = false;
 }

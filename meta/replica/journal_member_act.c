@@ -5,7 +5,9 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "common/http/lost_time.h"
 #include "meta/model/entry.h"
+#include "meta/replica/clock_wait.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
 #include <string.h>
@@ -224,9 +226,35 @@ void member_act(struct journal_member *m)
         act_answer(m, &out->answer[n]);
 }
 
+/* A thread notices that it is not scheduled only when it wants to run. So it sleeps in short steps
+ * while the leader is overdue, and reports each late wake-up. */
+bool member_wait_for_timer(struct journal_member *m)
+{
+    const int64_t began_ns = vs_now_ns(m->config.clock);
+    const int64_t real_began_ns = vs_now_ns(&vs_clock_system);
+    int64_t probe_ns = journal_leader_overdue_ns(&m->journal);
+    int64_t until_ns = journal_wake_ns(&m->journal);
+    const bool has_peers = m->journal.members > 1;
+
+    if (probe_ns < began_ns + LOST_TIME_SLEEP_NS)
+        probe_ns = began_ns + LOST_TIME_SLEEP_NS;
+    if (probe_ns < until_ns)
+        until_ns = probe_ns;
+    m->sleep_until_ns = until_ns;
+    if (clock_wait_until(&m->wake, &m->lock, m->config.clock, until_ns))
+        return false;
+    if (has_peers && until_ns > began_ns) {
+        const int64_t slept_ns = vs_now_ns(&vs_clock_system) - real_began_ns;
+
+        lost_time_note_late_wake(slept_ns - (until_ns - began_ns));
+    }
+    return true;
+}
+
 void member_step(struct journal_member *m, struct journal_event *ev)
 {
     ev->now_ns = vs_now_ns(m->config.clock);
+    ev->lost_ns = vs_lost_ns();
     vs_rand_system(&ev->random, sizeof(ev->random));
     journal_step(&m->journal, ev, m->out);
     member_act(m);

@@ -89,6 +89,8 @@ void member_run_here(struct journal_member *m);
 
 /* Carry out the actions in m->out. */
 void member_act(struct journal_member *m);
+/* Wait for a signal, or until a timer may be due (true). The caller holds m->lock and the core. */
+bool member_wait_for_timer(struct journal_member *m);
 /* Run one step of the core, and carry out its actions. */
 void member_step(struct journal_member *m, struct journal_event *ev);
 

@@ -59,6 +59,7 @@ void replica_close(struct replica_rig *f)
 void replica_step(struct replica_rig *f, struct journal_event *ev)
 {
     ev->now_ns = f->now_ns;
+    ev->lost_ns = f->lost_ns;
     ev->random = 7;
     journal_step(&f->j, ev, &f->out);
     if (f->out.persist != 0)
@@ -72,6 +73,12 @@ void replica_msg(struct replica_rig *f, uint32_t from, struct journal_msg msg)
     if (msg.epoch == 0)
         msg.epoch = f->epoch;
     replica_step(f, &ev);
+}
+
+void replica_starve(struct replica_rig *f, int64_t ms)
+{
+    f->lost_ns += ms * JOURNAL_MS;
+    replica_wait(f, ms);
 }
 
 void replica_wait(struct replica_rig *f, int64_t ms)

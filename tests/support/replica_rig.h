@@ -13,7 +13,7 @@ struct replica_rig {
     struct journal j;
     struct journal_slot slots[RIG_RING], found[RIG_RING];
     struct journal_actions out;
-    int64_t now_ns;
+    int64_t now_ns, lost_ns;
     uint64_t persist; /* last batch asked for */
     uint64_t epoch;
     struct journal_entry entry[RIG_ENTRIES]; /* number n: payload of one byte n */
@@ -29,8 +29,9 @@ void replica_close(struct replica_rig *f);
 
 void replica_step(struct replica_rig *f, struct journal_event *ev);
 void replica_msg(struct replica_rig *f, uint32_t from, struct journal_msg msg);
-void replica_wait(struct replica_rig *f, int64_t ms); /* one timer step, that much later */
-void replica_persisted(struct replica_rig *f);        /* all batches */
+void replica_wait(struct replica_rig *f, int64_t ms);   /* one timer step, that much later */
+void replica_starve(struct replica_rig *f, int64_t ms); /* the same; it was not scheduled */
+void replica_persisted(struct replica_rig *f);          /* all batches */
 void replica_applied(struct replica_rig *f, uint64_t slot);
 void replica_flushed(struct replica_rig *f, uint64_t slot);
 void replica_propose(struct replica_rig *f, unsigned entry, uint64_t token);

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Overload makes a cluster with TLS slow, but no call fails and no node is blamed. All timeouts are the default ones.
-# NEEDSWORK: on a slow processor the replicas can still lose their leader, and fsync() then fails with EHOSTDOWN.
 # alone: other tests would take the little CPU time that it has
 . "$(dirname "$0")/../cluster_lib.sh"
 need_root "it makes a control group"

@@ -385,10 +385,31 @@ static void a_replica_whose_disk_hangs_does_not_stand(void **state)
     replica_close(&rig);
 }
 
+static void a_starved_follower_counts_only_the_time_in_which_it_ran(void **state)
+{
+    const struct journal_msg ask = { .kind = JOURNAL_MSG_ASK,
+                                     .ballot = replica_ballot(9, 3),
+                                     .slot = 1 };
+
+    (void)state;
+    replica_init(&rig, 3);
+    replica_heartbeat(&rig, replica_ballot(1, 2), 1, 0, 0, 1);
+    replica_persisted(&rig);
+    assert_true(journal_leader_overdue_ns(&rig.j) < journal_wake_ns(&rig.j));
+    replica_starve(&rig, 5000);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_FOLLOWER);
+    replica_msg(&rig, 3, ask);
+    assert_null(replica_sent(&rig, 3, JOURNAL_MSG_ASKED));
+    replica_wait(&rig, JOURNAL_ELECTION_MAX_NS / JOURNAL_MS + 1);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_ASKING);
+    replica_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_replica_that_hears_a_leader_does_not_stand),
+        cmocka_unit_test(a_starved_follower_counts_only_the_time_in_which_it_ran),
         cmocka_unit_test(asking_changes_nothing_at_anybody),
         cmocka_unit_test(who_hears_a_leader_promises_nothing_to_another),
         cmocka_unit_test(a_minority_of_answers_is_not_enough),

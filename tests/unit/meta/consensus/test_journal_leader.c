@@ -190,6 +190,19 @@ static void a_leader_that_no_majority_hears_gives_up(void **state)
     replica_close(&rig);
 }
 
+static void a_starved_leader_counts_only_the_time_in_which_it_ran(void **state)
+{
+    (void)state;
+    replica_init(&rig, 3);
+    replica_settle(&rig);
+    replica_starve(&rig, 5000);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_LEADING);
+    assert_non_null(replica_sent(&rig, 2, JOURNAL_MSG_HEARTBEAT));
+    replica_wait(&rig, JOURNAL_LONELY_NS / JOURNAL_MS + 1);
+    assert_int_equal(journal_role(&rig.j), JOURNAL_FOLLOWER);
+    replica_close(&rig);
+}
+
 static void hang(uint64_t have)
 {
     replica_init(&rig, 3);
@@ -290,6 +303,7 @@ int main(void)
         cmocka_unit_test(its_own_acceptor_ends_it_when_it_is_asked),
         cmocka_unit_test(it_sends_nothing_once_its_acceptor_promised_a_higher_ballot),
         cmocka_unit_test(a_leader_that_no_majority_hears_gives_up),
+        cmocka_unit_test(a_starved_leader_counts_only_the_time_in_which_it_ran),
         cmocka_unit_test(a_leader_whose_disk_hangs_gives_up_when_others_are_faster),
         cmocka_unit_test(what_is_lost_on_the_way_is_sent_again),
         cmocka_unit_test(a_member_that_was_away_gets_what_it_lacks_under_this_ballot),
