@@ -22,8 +22,6 @@
 
 #define CONNECTIONS_MAX     64
 #define CONNECT_TIMEOUT_MS  2000
-/* With one replica there is no other one to try, so this time-out is longer. */
-#define FIRST_MS_ONE        2000
 #define FIRST_MS_MAX        10000
 #define OPEN_MS_DEFAULT     10000
 #define PAUSE_NS_MIN        (10 * VS_NS_PER_MS)
@@ -243,7 +241,7 @@ static void ask_send(struct ask *a)
 {
     struct meta_http *m = a->m;
     unsigned left = left_ms(a);
-    unsigned patience = (m->first_ms << doublings(a)) + feed_wait_ms(a->r);
+    unsigned patience = (meta_http_first_ms(m) << doublings(a)) + feed_wait_ms(a->r);
     unsigned replica = meta_http_next_replica(m, a->tried);
 
     if (left == 0) {
@@ -510,7 +508,7 @@ static const struct meta_client_ops meta_http_ops = { .submit = meta_http_submit
 static void config_fill(struct meta_http_config *c)
 {
     if (c->first_ms == 0)
-        c->first_ms = c->origin_count > 1 ? META_HTTP_FIRST_MS : FIRST_MS_ONE;
+        c->first_ms = c->origin_count > 1 ? META_HTTP_FIRST_MS : META_HTTP_PATIENT_MS;
     if (c->deadline_ms == 0)
         c->deadline_ms = vs_timeout_ms(META_HTTP_DEADLINE_MS);
     if (c->open_ms == 0)

@@ -9,7 +9,8 @@
  * that takes longer while others are answered (a slow disk) has twice that time. A request with
  * `stale_if_down` is answered from memory once no request has been answered for META_HTTP_STALE_MS.
  * A replica that did not answer is skipped until it answers a hello in the background. So a frozen
- * replica costs `first_ms` only once.
+ * replica costs `first_ms` only once. If no replica answers a hello in time, the default of
+ * `first_ms` is that of a single replica for the next 30 s.
  *
  * The answer to a hello lists all replicas. While there are requests, one replica is asked for that
  * list every META_HTTP_REFRESH_MS: new replicas are used from then on, replaced ones not any more.

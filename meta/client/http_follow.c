@@ -118,5 +118,5 @@ void meta_http_refresh_list(struct meta_http *m, int64_t now_ns)
     replica = meta_http_next_replica(m, f->tried);
     if (replica == META_HTTP_NO_REPLICA)
         replica = meta_http_next_replica(m, f->tried = 0);
-    meta_http_ask_hello(m, &f->hello, replica, m->first_ms, false, refresh_done);
+    meta_http_ask_hello(m, &f->hello, replica, meta_http_first_ms(m), false, refresh_done);
 }

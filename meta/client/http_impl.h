@@ -12,7 +12,9 @@
 #include <stdatomic.h>
 
 #define META_HTTP_PATH           "/meta"
-#define META_HTTP_FIRST_MS       300 /* default with several replicas */
+#define META_HTTP_FIRST_MS       300  /* default with several replicas */
+#define META_HTTP_PATIENT_MS     2000 /* the same if no other replica would be faster */
+#define META_HTTP_ALL_SLOW_NS    (30 * VS_NS_PER_S) /* how long that is assumed */
 #define META_HTTP_PROBE_MS       200 /* pause between two hellos to a silent replica */
 #define META_HTTP_FIND_LEADER_MS 500 /* least time between two searches for the leader */
 #define META_HTTP_NO_REPLICA     UINT_MAX
@@ -61,6 +63,7 @@ struct meta_http {
     /* time for the first answer; its default changes when a single replica gets company */
     atomic_uint first_ms;
     bool is_first_ms_default;
+    _Atomic int64_t all_slow_until_ns; /* by vs_scheduled_ns(); see meta_http_first_ms() */
     struct http_host *hosts[META_HTTP_HOSTS_MAX];
     char origin[META_HTTP_HOSTS_MAX][HTTP_ORIGIN_BYTES_MAX];
     atomic_uint host_count; /* number of replicas that were ever known; it only grows */
@@ -115,6 +118,8 @@ bool meta_http_hello_answered(struct meta_http_hello *h, struct meta_wire_hello 
 
 /* Mark a replica that did not answer in time, or whose connection failed. */
 void meta_http_mark_silent(struct meta_http *m, unsigned replica);
+/* Return the timeout for the first try of a request, and for a hello. */
+unsigned meta_http_first_ms(struct meta_http *m);
 /* Return the replica to ask next: the preferred one, or the first after it, that is not in the
  * bits `tried` and not silent. If all are silent, any of them is used. META_HTTP_NO_REPLICA: all
  * were tried. */

@@ -13,8 +13,32 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/http/lost_time.h"
 
 static void probe_send(struct vs_job *job);
+
+/* Return the listed replicas that are not silent, as bits. */
+static unsigned answering_replicas(struct meta_http *m)
+{
+    unsigned listed = atomic_load(&m->listed), count = atomic_load(&m->host_count);
+    unsigned answering = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        if ((listed >> i & 1) != 0 && !atomic_load(&m->probes[i].silent))
+            answering |= 1u << i;
+    return answering;
+}
+
+/* A short timeout serves to try a faster replica. If all are slow there is none, and it does harm:
+ * each timeout closes a connection, and the new TLS handshakes keep the replicas overloaded. */
+unsigned meta_http_first_ms(struct meta_http *m)
+{
+    const bool are_all_slow = vs_scheduled_ns() < atomic_load(&m->all_slow_until_ns);
+
+    if (are_all_slow && m->is_first_ms_default)
+        return META_HTTP_PATIENT_MS;
+    return m->first_ms;
+}
 
 /* A hello has ended. True: send the next one. Hellos must be sent as long as a replica counts as
  * silent, because nothing else would notice that it answers again, or that a new replica has its
@@ -37,6 +61,9 @@ static void probe_done(struct http_request *req)
     struct meta_http *m = p->hello.m;
     struct meta_wire_hello hello;
 
+    /* A hello needs no majority and no disk, so a healthy replica answers it at once. */
+    if (req->status == -ETIMEDOUT && answering_replicas(m) == 0)
+        atomic_store(&m->all_slow_until_ns, vs_scheduled_ns() + META_HTTP_ALL_SLOW_NS);
     if (!probe_again(m, p, meta_http_hello_answered(&p->hello, &hello)))
         return; /* After this call `m` may be freed memory. */
     p->job.fn = probe_send;
@@ -48,7 +75,7 @@ static void probe_send(struct vs_job *job)
     struct meta_http_probe *p = vs_container_of(job, struct meta_http_probe, job);
     struct meta_http *m = p->hello.m;
 
-    meta_http_ask_hello(m, &p->hello, p->hello.replica, m->first_ms, true, probe_done);
+    meta_http_ask_hello(m, &p->hello, p->hello.replica, meta_http_first_ms(m), true, probe_done);
 }
 
 void meta_http_mark_silent(struct meta_http *m, unsigned replica)
@@ -76,14 +103,11 @@ void meta_http_mark_silent(struct meta_http *m, unsigned replica)
 
 unsigned meta_http_next_replica(struct meta_http *m, unsigned tried)
 {
-    unsigned preferred = atomic_load(&m->preferred), answering = 0;
-    unsigned listed = atomic_load(&m->listed), count = atomic_load(&m->host_count);
+    unsigned preferred = atomic_load(&m->preferred), count = atomic_load(&m->host_count);
+    unsigned answering = answering_replicas(m);
 
-    for (unsigned i = 0; i < count; i++)
-        if ((listed >> i & 1) != 0 && !atomic_load(&m->probes[i].silent))
-            answering |= 1u << i;
     if (answering == 0)
-        answering = listed;
+        answering = atomic_load(&m->listed);
     for (unsigned k = 0; k < count; k++) {
         unsigned i = (preferred + k) % count;
 
@@ -118,7 +142,7 @@ static void find_send(struct vs_job *job)
         return;
     }
     l->asked |= 1u << replica;
-    meta_http_ask_hello(m, &l->hello, replica, m->first_ms, false, find_done);
+    meta_http_ask_hello(m, &l->hello, replica, meta_http_first_ms(m), false, find_done);
 }
 
 static void find_done(struct http_request *req)

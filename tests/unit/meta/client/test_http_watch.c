@@ -22,7 +22,7 @@ struct fixture {
     struct meta_http m;
 };
 
-static int setup(void **state)
+static int setup_with(void **state, http_script_fn *replica)
 {
     struct fixture *f = calloc(1, sizeof(*f));
 
@@ -35,11 +35,21 @@ static int setup(void **state)
     f->m.first_ms = HTTP_RIG_LONG_MS;
     f->m.list_refresh.epoch = 1;
     for (unsigned i = 0; i < REPLICAS; i++) {
-        f->script[i] = http_script_start(http_say_and_close, "");
+        f->script[i] = http_script_start(replica, "");
         assert_int_equal(meta_http_add(&f->m, http_script_origin(f->script[i])), 0);
     }
     *state = f;
     return 0;
+}
+
+static int setup(void **state)
+{
+    return setup_with(state, http_say_and_close);
+}
+
+static int setup_slow(void **state)
+{
+    return setup_with(state, http_say_and_stall);
 }
 
 static int teardown(void **state)
@@ -103,11 +113,35 @@ static void a_new_replica_at_the_address_of_a_silent_one_is_asked(void **state)
     assert_int_equal(meta_http_next_replica(&f->m, 1u << 0), 1);
 }
 
+static void the_timeout_grows_only_when_no_replica_answers_a_hello(void **state)
+{
+    struct fixture *f = *state;
+    const unsigned short_ms = 20;
+
+    f->m.first_ms = short_ms;
+    f->m.is_first_ms_default = true;
+    meta_http_mark_silent(&f->m, 0);
+    for (unsigned i = 0; http_script_accepted(f->script[0]) < 2; i++) {
+        assert_true(i < HANG_MS);
+        usleep(1000);
+    }
+    assert_int_equal(meta_http_first_ms(&f->m), short_ms);
+
+    meta_http_mark_silent(&f->m, 1);
+    for (unsigned i = 0; meta_http_first_ms(&f->m) == short_ms; i++) {
+        assert_true(i < HANG_MS);
+        usleep(1000);
+    }
+    assert_int_equal(meta_http_first_ms(&f->m), META_HTTP_PATIENT_MS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_new_replica_at_the_address_of_a_silent_one_is_asked,
                                         setup, teardown),
+        cmocka_unit_test_setup_teardown(the_timeout_grows_only_when_no_replica_answers_a_hello,
+                                        setup_slow, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
