@@ -66,8 +66,9 @@ boot() {
     done
     echo "$1" >"$WORK/boot"
     : >"$WORK/output"
-    # Emulated AVX is slower than SSE. The clock goes on from where the first boot has set it.
-    timeout $BOOT_S qemu-system-x86_64 -accel tcg -cpu max,-avx,-avx2 -smp 2 -m 3072 -nodefaults -nic none -display none \
+    # Emulated AVX is slower than SSE. With two emulated processors, Linux 6.12 can panic while it boots.
+    # The clock goes on from where the first boot has set it.
+    timeout $BOOT_S qemu-system-x86_64 -accel tcg -cpu max,-avx,-avx2 -smp 1 -m 3072 -nodefaults -nic none -display none \
         -serial "file:$CASE_DIR/console" -no-reboot -rtc "base=$(date -d "tomorrow $((2 * $1 - 1)):00" +%FT%T)" \
         -drive "if=none,format=raw,cache=unsafe,id=system,file=$CASE_DIR/root.img" -device virtio-blk-pci,drive=system,serial=EXAMPLE-S1 \
         "${hardware[@]}" -virtfs "local,path=$WORK,mount_tag=case,security_model=none" -kernel "$vm/vmlinuz" -initrd "$vm/initrd.img" \
@@ -76,7 +77,7 @@ boot() {
     machine=$!
     wait $machine || : # Its output decides.
     machine=
-    grep -qx "boot $1 has passed" "$WORK/output" || fail "boot $1: $(tail -n 90 "$WORK/output"; tail -n 5 "$CASE_DIR/console")"
+    grep -qx "boot $1 has passed" "$WORK/output" || fail "boot $1: $(tail -n 90 "$WORK/output"; tail -n 70 "$CASE_DIR/console")"
     grep ' s: ' "$WORK/output"
 }
 
