@@ -199,7 +199,7 @@ for released in "$ROOT"/tests/released/*/runs.tar.xz; do
     unpack "$released"
     DATA=$CASE_DIR/runs
     vs_mount
-    await "$PATIENCE_S" status_is .cause other_history
+    await "$PATIENCE_S" has_problem other_history
     vs_umount
     vs recover --yes --data "$DATA" --disk "$DATA" >"$CASE_DIR/salvage.out"
     vs_mount

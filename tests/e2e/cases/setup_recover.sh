@@ -23,7 +23,7 @@ for MNT in "$A/mnt" "$B/mnt"; do await "$PATIENCE_S" status_is .metadata_copy_la
 await "$PATIENCE_S" grep -aqr '"wrapped":' "$B/disk1" "$B/disk2"
 
 # ---- refusals change nothing ----
-dp_refused "replica 1 on alpha has a quorum" recover alpha --force
+dp_refused "its replicas have a quorum" recover alpha --force
 recover --yes | finds "the metadata is not lost"
 equal "the action" "$(recover --json | jq -r .action)" none
 dp_power_off alpha
@@ -49,7 +49,7 @@ recover alpha "${moved[@]}" | finds "2 machines, 5 disks and 1 metadata replica"
 same "$WORK/video" "$MNT/album/video"
 equal "small file" "$(cat "$MNT/album/notes")" notes
 cp "$WORK/video" "$MNT/later"
-dp_refused "replica 2 on beta has a quorum" recover alpha beta
+dp_refused "its replicas have a quorum" recover alpha beta
 
 # ---- the old replica comes back, at first without its agent ----
 dp_reconnect alpha

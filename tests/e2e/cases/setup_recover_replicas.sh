@@ -17,13 +17,13 @@ await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
 
 # ---- two replicas are a quorum, and one is not ----
 dp_on alpha systemctl stop vstack-meta@1
-dp_refused "has a quorum" dp_on gamma vstackfs recover alpha beta gamma --force
+dp_refused "have a quorum" dp_on gamma vstackfs recover alpha beta gamma --force
 dp_on beta systemctl stop vstack-meta@2
 for name in alpha beta; do dp_on $name systemctl stop vstack-agent; done
 # Replica 3 needs an election timeout to notice that it is alone. Until then, `recover` reads the fence from it, and times out.
 asks_for_beta() {
     ! default_timeouts dp_on gamma vstackfs recover alpha &>"$WORK/refused" || fail "recover ran without beta"
-    ! grep -q "has a quorum" "$WORK/refused"
+    ! grep -q "have a quorum" "$WORK/refused"
 }
 await "$PATIENCE_S" asks_for_beta
 finds "add beta to this command" <"$WORK/refused"
