@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # deb.sh DIRECTORY: compile the programs with Debian's hardening flags in build/deb, and write a package for this
-# distribution into DIRECTORY. Prints its path. DEBFULLNAME and DEBEMAIL name the maintainer.
+# distribution into DIRECTORY. Prints its path. DEBFULLNAME and DEBEMAIL name the maintainer. VSTACK_DEB_SUFFIX is appended to
+# the version, to tell the packages for several distributions apart.
 set -euo pipefail
 umask 022
 
@@ -34,6 +35,7 @@ exec {lock}>&-
 version=$("$root/usr/bin/vstackfs" --version)
 version=${version##* }
 version=${version%%+*}+$("$here/commit.sh" --time) # Unlike commits, their times have an order.
+version+=${VSTACK_DEB_SUFFIX:-}
 architecture=$(dpkg --print-architecture)
 strip --strip-unneeded --remove-section=.comment --remove-section=.note "$root"/usr/bin/vstack{fs,-meta,-node}
 install -m 644 "$here/copyright" "$doc/copyright"

@@ -49,7 +49,7 @@ each_step() {
 
     "$1" slow make test-slow
     "$1" timing make test-timing
-    for name in debian13 debian12 arm64 linux6.12 smart package systemd docker setup12 setup13; do
+    for name in debian13 debian12 arm64 linux6.12 smart package dist systemd docker setup12 setup13; do
         "$1" "platform-$name" make test-platforms PLATFORM=$name
     done
     for path in tests/e2e/long/*.sh; do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that building and testing need.
 #
-#   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [release] [coverage] [bench] [peers]     default: build demo test
+#   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [release] [dist] [coverage] [bench] [peers]     default: build demo test
 #
 # Says what it installs, does nothing when all are there, asks apt-get for new package lists only
 # when something is missing. Needs root or sudo then; without either it says what to type.
@@ -28,6 +28,7 @@ ci    dosfstools exfatprogs exfat-fuse ntfs-3g snapraid cryptsetup-bin libheif-e
 ci    restic jdupes mkvtoolnix
 release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw borgbackup
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
+dist  mmdebstrap debian-archive-keyring buildah apt-utils gpg gpg-agent git
 coverage clang-14 libclang-rt-14-dev llvm-14
 bench fio python3
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs
