@@ -72,8 +72,8 @@ boot_1() {
     install_package
     systemd-run --quiet python3 /case/alert_receiver.py /run
     await test -s /run/port
-    dialog 'see=library [1-6]' 'key=1-5\n' 'see=[6]' 'key=\n' see=Encrypt 'key=\n' see=alerts "key=http://127.0.0.1:$(</run/port)/nas\n" \
-        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=set this up?' 'key=y\n' -- setup
+    dialog 'see=library [1-6]' 'key=1-5\n' 'see=[6]' 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts "key=http://127.0.0.1:$(</run/port)/nas\n" \
+        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=set this up? [y/N] ' 'key=y\n' -- setup
     is_documented setup
     grep /nas /run/posts
 
@@ -129,7 +129,7 @@ boot_3() {
 
     say "the dead disk is replaced"
     for serial in D1 E1; do echo 1 >"/sys/block/$(device_of $serial)/device/delete"; done
-    dialog 'see=Format EXAMPLE-A7' 'key=y\n' -- node replace n3
+    dialog 'see=[y/N] ' 'key=y\n' -- node replace n3
     is_documented 'node replace n3'
     await state_is 'ok 5 2'
 }
