@@ -69,17 +69,21 @@ static bool is_included(const struct own_file *share)
            strstr(text, share->path) != NULL;
 }
 
-/* Samba silently merges shares that have the same name. */
+/* Samba silently merges shares that have the same name. The name that a former system disk had is
+ * therefore only the first choice. */
 int share_choose_name(struct standalone *s)
 {
     char heading[2 * STANDALONE_WORD_BYTES], *name = s->answers.share;
+    const struct own_file share = share_file(s);
+    const bool is_settled = name[0] != '\0' && is_included(&share);
     VS_AUTO_FREE char *shares = NULL;
 
-    if (name[0] != '\0' || s->answers.user[0] == '\0' || !is_samba_installed())
+    if (is_settled || s->answers.user[0] == '\0' || !is_samba_installed())
         return 0;
     if (program_run(PROGRAM_ARGV("testparm", "-s", SAMBA_CONF), NULL, &shares, s->why) < 0)
         return -EINVAL;
-    snprintf(name, STANDALONE_WORD_BYTES, "videos");
+    if (name[0] == '\0')
+        snprintf(name, STANDALONE_WORD_BYTES, "videos");
     for (unsigned next = 2; next <= SHARE_NAMES_MAX; next++) {
         snprintf(heading, sizeof(heading), "\n[%s]", name);
         if (strcasestr(shares, heading) == NULL)

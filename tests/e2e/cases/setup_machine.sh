@@ -125,6 +125,7 @@ refute nas test -e /var/lib/vstack/meta
 equal "the blank disk" "$(changes_of i)" "$before"
 echo 'open sesame' | nas vstackfs recover --yes --key-file -
 refute nas grep -e token-4711 -e scrypt /var/lib/vstack/former-machine.json
+nas sh -c 'printf "[videos2]\npath = /srv\n" >>/etc/samba/smb.conf' # The former name of the share is taken here.
 unlock() {
     nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=Passphrase "key=$1\n" see=alerts 'key=none\n' \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n'
@@ -143,6 +144,6 @@ refute nas systemctl is-enabled vstack-mirror@main.timer
 exits 1 nas vstackfs mirror --adopt /mnt/videos /mnt/mirror # No run is complete during the deletion hold.
 reported nas_setup
 nas systemctl is-enabled vstack-mirror@main.timer
-nas_smb videos 'put /case/video Trip/second; get Trip/video /case/back'
+nas_smb videos3 'put /case/video Trip/second; get Trip/video /case/back'
 same "$WORK/video" "$WORK/back"
 nas cmp /case/video /mnt/mirror/Trip/video
