@@ -42,19 +42,12 @@ def command_helps(vstackfs: str) -> dict[str, str]:
 
 
 def shared_options(helps: dict[str, str]) -> list[str]:
-    """One item for each option and meaning, with the commands that take it. A group stands for all its subcommands."""
+    """One item for each option and meaning, with the programs that take it."""
     users: dict[tuple[str, str], list[str]] = {}
     for command, help_text in helps.items():
         for entry in entries(help_text, "Options"):
             users.setdefault(entry, []).append(command)
-    items = []
-    for (term, text), commands in sorted(users.items()):
-        for group in {command.split()[0] for command in commands}:
-            members = [command for command in helps if command.startswith(group + " ")]
-            if members and set(members) <= set(commands):
-                commands = [group if command in members else command for command in commands]
-        items.append(f"`{term}` ({', '.join(dict.fromkeys(commands))}): {text}")
-    return items
+    return [f"`{term}` ({', '.join(programs)}): {text}" for (term, text), programs in sorted(users.items())]
 
 
 def main() -> None:
@@ -67,7 +60,6 @@ def main() -> None:
 
     print(before + BEGIN, end="")
     print_list("Mount options", [f"`{term}`: {text}" for term, text in entries(helps.pop("mount"), "Options")])
-    print_list("Options of the other commands", shared_options(helps))
     print_list("Options of the daemons", shared_options(daemons))
     print_list("Files", [f"`{term}`: {text}" for term, text in dict.fromkeys(files)])
     print("\n" + END + rest.split(END)[1], end="")
