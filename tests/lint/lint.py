@@ -17,7 +17,8 @@ FOLDERS = ["fs", "ingest", "meta", "node", "sched", "common"]
 FILES_MAX = 60  # in a sub-folder
 ROOT_MAY_HOLD = set(FOLDERS) | {
     "Makefile", "layers.mk", "README.md", "ARCHITECTURE.md", "HACKING.md", "CHANGELOG.md", "LICENSE",
-    ".clang-format", ".clang-tidy", ".gitignore", ".gitattributes", ".ci", ".git", "build", "tests", "mount-examples",
+    ".clang-format", ".clang-tidy", ".gitignore", ".gitattributes", ".ci", ".git", ".github",
+    "build", "tests", "mount-examples",
     "packaging", "docs", "bench",
 }
 LINES_MAX_H, LINES_MAX_C, LINES_MAX_MAIN, LINES_MAX_FUNCTION, COLUMNS_MAX = 200, 600, 250, 70, 100

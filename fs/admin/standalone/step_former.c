@@ -22,8 +22,8 @@
 #define HOURS_PER_DAY    24
 
 #define FOR_EACH(item, s, list)                                                                    \
-    for (const struct vs_json *item = vs_json_first(vs_json_get((s)->former, list)); item != NULL; \
-         item = vs_json_next(item))
+    for (const struct vs_json *(item) = vs_json_first(vs_json_get((s)->former, list));             \
+         (item) != NULL; (item) = vs_json_next(item))
 
 static const char *record_path(const struct standalone *s, char ret[MACHINE_PATH_BYTES])
 {
