@@ -10,7 +10,7 @@ is_old() {
 
 roll_back() {
     dp_power_off alpha
-    rm -r "$A/data" "$A/etc"
+    rm -r "$A/data" "${A:?}/etc"
     cp -a "$WORK/old" "$A/data"
     cp -a "$WORK/old etc" "$A/etc"
     dp_reconnect alpha
