@@ -5,11 +5,11 @@ A content is identified by its unique size. A store is a disk, by its name, or a
 Consent is defined by place, not by command. A step gives up a content only if a copy vanishes where the step aimed, and
 the user has no other copy. The source of a move is never aimed at. Copies that a mirror made satisfy the law, but are
 not the user's own. A deletion in a library becomes a claim on the trash and on the mirrors, until their deadlines.
-Under the policy `hold` it has no deadline. A temporary file that a killed import or rsync has left is not the user's own.
+Under the policy `hold` it has no deadline. A temporary file of a killed import or rsync is not the user's own.
 
-Each library has a budget of disks: the last number that `status` stated, less the disks that were destroyed since. Beyond
-it, only a mirror owes the files. Obeying a message is never consent: `gc --yes` gives up only files without a name, and
-`--give-up-files` only those that the refusal listed.
+Each library has a budget of disks: the last number that `status` stated, less the disks that were destroyed since.
+Beyond it, only a mirror owes the files. Obeying a message is never consent: `gc --yes` gives up only files without a
+name, and `--give-up-files` only those that the refusal listed.
 """
 import math
 import os
