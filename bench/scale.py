@@ -259,10 +259,10 @@ def measure_recovery(lib: Library, chunks: int, _wait_s: float) -> Figures:
 
 
 def measure_small_files(lib: Library, files: int, _wait_s: float) -> Figures:
-    """The builder makes those on the nodes. The others, up to the budget of the metadata, are written."""
+    """The builder makes those on the nodes, without payloads. The others, up to the budget, are written."""
     written = min(files // 2, INLINE_BUDGET_BYTES // INLINE_BYTES)
     lib.file_chunks = 1
-    lib.build("--records", chunks=files - written)
+    lib.build(chunks=files - written)
     lib.start("-o", "ro")
     built_bytes = lib.payload_bytes()
     lib.stop()

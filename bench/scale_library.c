@@ -33,6 +33,7 @@
 #define FILE_CHUNKS   1024u
 #define FILE_SEGMENTS (FILE_CHUNKS / MF_SEGMENT_CHUNKS)
 #define FOLDER_FILES  100u
+#define INODE_BATCH   1024u
 #define WIDTH         5u
 #define DISKS_MAX     64u
 #define SMALL_BYTES   192u
@@ -68,6 +69,7 @@ struct library {
     struct meta_client *meta;
     bool has_records, is_for_salvage;
     uint32_t chunk_bytes;
+    uint64_t next_ino, end_ino; /* reserved and unused */
     struct vs_rand rand;
     struct disk disks[DISKS_MAX]; /* the first WIDTH take the current file */
     unsigned disk_count;
@@ -365,9 +367,20 @@ static void manifest_add(struct library *l, uint64_t first_seq, uint32_t count, 
     registers_create(l, head.segment_count);
 }
 
+/* Inode numbers are reserved in batches, as a mount does it. */
+static uint64_t inode_take(struct library *l)
+{
+    if (l->next_ino == l->end_ino) {
+        struct ns_entry reserve = { .kind = NS_E_RESERVE, .count = INODE_BATCH };
+
+        l->next_ino = change(l, &reserve).first;
+        l->end_ino = l->next_ino + INODE_BATCH;
+    }
+    return l->next_ino++;
+}
+
 static void file_add(struct library *l, uint64_t folder, const char *name, uint32_t count)
 {
-    struct ns_entry reserve = { .kind = NS_E_RESERVE, .count = 1 };
     struct ns_entry open = { .kind = NS_E_SESSION_OPEN,
                              .count = count + FILE_SEGMENTS,
                              .pid = l->meta->pid,
@@ -380,7 +393,7 @@ static void file_add(struct library *l, uint64_t folder, const char *name, uint3
                                    .parent = folder,
                                    .name = name,
                                    .name_len = strlen(name),
-                                   .ino = change(l, &reserve).first,
+                                   .ino = inode_take(l),
                                    .attr = { .mode = S_IFREG | 0644 },
                                    .content = { .kind = NS_CONTENT_CHUNKS,
                                                 .size = size,
