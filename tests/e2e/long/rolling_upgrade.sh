@@ -79,25 +79,10 @@ upgrade_mount() {
     works "the mount is new"
 }
 
-has_reclaimed_registers() {
-    "$ROOT/tests/e2e/kv_keys.py" "$DATA/metas/3" | jq -e '.acceptor.d >= 1'
-}
-
-# An old release refuses a replica's directory once it has reclaimed registers. One that knows those stops voting at the
-# first entry of a newer format. Both leave the directory intact.
+# An old release refuses the directory of a replica that has used a newer format, and leaves it intact.
 downgrade_is_refused() {
-    rm "$MNT/step-1" "$WORK/files/step-1"
-    vs trash empty --mount "$MNT" >/dev/null
-    await "$PATIENCE_S" has_reclaimed_registers
     stop_process "$(meta_pid 3)"
-    if [ "${FORMAT_OF[$release]}" -lt 4 ]; then
-        VSTACKFS=$OLD/vstackfs vs_refused 'replica 3 did not start: .* newer version' up --dir "$DATA"
-    else
-        VSTACKFS=$OLD/vstackfs cl_daemons
-        await "$PATIENCE_S" mkdir -p "$MNT/newer"
-        await "$PATIENCE_S" grep 'newer version.* does not vote' "$DATA/log/meta-3.log"
-        stop_process "$(meta_pid 3)"
-    fi
+    VSTACKFS=$OLD/vstackfs vs_refused 'replica 3 did not start: .* newer version' up --dir "$DATA"
     cl_daemons
     works "replica 3 is new again"
 }
