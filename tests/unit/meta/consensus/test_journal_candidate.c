@@ -393,7 +393,7 @@ static void a_starved_follower_counts_only_the_time_in_which_it_ran(void **state
 
     (void)state;
     replica_init(&rig, 3);
-    replica_heartbeat(&rig, replica_ballot(1, 2), 1, 0, 0, 1);
+    replica_heartbeat(&rig, replica_ballot(2, 2), 1, 0, 0, 1);
     replica_persisted(&rig);
     assert_true(journal_leader_overdue_ns(&rig.j) < journal_wake_ns(&rig.j));
     replica_starve(&rig, 5000);
