@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "meta/acceptor/incarnation.h"
 #include "meta/acceptor/store_impl.h"
 #include "meta/acceptor/sums.h"
 #include "meta/consensus/fence.h"
@@ -213,23 +214,17 @@ static int acceptor_check_count(struct acceptor_store *s, struct vs_io *io)
     return paxos_may_vote(s->recorded.recorded, s->synced) ? 0 : -VS_EFORGOT;
 }
 
-#define INC_STEP_MAX   16384u
-/* From here on each start adds 1, so that a crash loop cannot use the numbers up. */
-#define INC_RANDOM_END (3u << 30)
-
 /* Store the next incarnation before anything else, so that no ballot of an earlier start is used
- * again. The step is random, so that a copy of this directory issues other ids than the original
- * has issued since (docs/internals/HISTORIES.md). */
+ * again. */
 static int acceptor_raise(struct acceptor_store *s)
 {
-    uint32_t chance = 0;
+    uint32_t chance;
     int r;
 
     if (s->id.inc == UINT32_MAX)
         return -EOVERFLOW;
-    if (s->id.inc > 0 && s->id.inc < INC_RANDOM_END)
-        vs_rand_system(&chance, sizeof(chance));
-    s->id.inc += 1 + chance % INC_STEP_MAX;
+    vs_rand_system(&chance, sizeof(chance));
+    s->id.inc = incarnation_next(s->id.inc, chance);
     r = acceptor_put_identity(s);
     return r < 0 ? r : batch_write(s);
 }

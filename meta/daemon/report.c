@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/device.h"
+#include "meta/acceptor/incarnation.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/history_admit.h"
@@ -86,7 +87,8 @@ static void ops_text(struct vs_metrics_text *t, struct meta_server *m)
     vs_metrics_one(t, "vstack_meta_in_flight", "gauge", "Client requests in flight.",
                    atomic_load(&m->in_flight));
     vs_metrics_one(t, "vstack_meta_incarnation", "gauge",
-                   "A number that grows with each start of this replica.", m->meta->inc);
+                   "Number of times this replica was started.",
+                   incarnation_start_count(m->meta->inc));
 }
 
 void meta_metrics_run(struct http_req *q)
