@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A disk that dies while the library is idle goes down, and looking for that wakes no hard disk.
+# alone: sfdisk in other cases calls sync(2), which sends a flush to every disk of the machine
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../sleeping_lib.sh"
 at_exit() { release_disks; }

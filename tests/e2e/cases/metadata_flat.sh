@@ -6,14 +6,14 @@ no_trash "it counts the keys that deletions free"
 
 ROUNDS=${ROUNDS:-1} FILES=${FILES:-15}
 
-# Left out are the journal's slots, which are a ring, the tables that grow with starts until they are pruned (T, P),
+# Left out are the journal's slots, which are a ring, the tables that grow with starts and elections (T, P, t, u),
 # and the open sessions (S, Q) of the metadata log on the nodes, which end with its next snapshot.
 is_flat() { # META_DIR
     "$ROOT/tests/e2e/kv_keys.py" "$1" >"$WORK/keys"
     # kept.bin has two chunks and a segment, and a snapshot has one of each.
     at_most "registers" "$(jq '.acceptor | (.r // 0) + (.q // 0)' "$WORK/keys")" 8
     at_most "ranges" "$(jq '.acceptor.d - (.namespace.Q // 0)' "$WORK/keys")" 12
-    at_most "keys of the namespace" "$(jq '.namespace | del(.T, .P, .S, .Q) | add' "$WORK/keys")" 30
+    at_most "keys of the namespace" "$(jq '.namespace | del(.T, .P, .t, .u, .S, .Q) | add' "$WORK/keys")" 30
 }
 
 churn() {
