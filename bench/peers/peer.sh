@@ -20,7 +20,7 @@ await() {
     return 1
 }
 
-# ---- V-Stack: five nodes, 3+2 ----
+# ---- V-Stack: five nodes, 3+2. No scrub runs during the measurements, as on MooseFS. ----
 
 embedded_start() { :; }
 embedded_mount() {
@@ -31,23 +31,27 @@ embedded_mount() {
         setfattr -n user.vstack.disk -v hdd "$disk/node"
         disks+=(--disk "$disk/node")
     done
-    "$VSTACKFS" --data "$DIR/data" "${disks[@]}" "$MNT"
+    "$VSTACKFS" --data "$DIR/data" --scrub-rate 0 "${disks[@]}" "$MNT"
 }
 embedded_umount() { "$VSTACKFS" umount "$MNT"; }
 
-cluster_start() { "$VSTACKFS" up --dir "$DIR/data"; }
+# A node begins its first scrub as soon as it has data, and the next one 14 days later.
+cluster_start() { # [OPTION]...
+    "$VSTACKFS" up --dir "$DIR/data" "$@" "$MNT"
+    head -c 1M /dev/urandom >"$MNT/first.bin"
+    "$VSTACKFS" scrub --mount "$MNT" --wait
+    cluster_umount
+}
 cluster_mount() { "$VSTACKFS" --cluster "$DIR/data/cluster.json" "$MNT"; }
 cluster_umount() { "$VSTACKFS" umount "$MNT"; }
 
-tls_start() { "$VSTACKFS" up --tls --dir "$DIR/data"; }
+tls_start() { cluster_start --tls; }
 tls_mount() { cluster_mount; }
 tls_umount() { cluster_umount; }
 
-# ---- The file system of DIR itself ----
-
-plain_start() { mkdir "$DIR/data"; }
-plain_mount() { mount --bind "$DIR/data" "$MNT"; }
-plain_umount() { await umount "$MNT"; }
+single_start() { cluster_start --tls --metas 1; }
+single_mount() { cluster_mount; }
+single_umount() { cluster_umount; }
 
 # ---- mergerfs: five directories, with its fastest ordinary options ----
 

@@ -18,8 +18,8 @@ from typing import NamedTuple
 import workloads as w
 
 HERE = Path(__file__).resolve().parent
-TITLES = {"cluster": "V-Stack", "gluster": "GlusterFS", "moosefs": "MooseFS", "seaweedfs": "SeaweedFS",
-          "embedded": "V-Stack", "mergerfs": "mergerfs"}
+OURS = {"tls": "V-Stack", "cluster": "without TLS", "single": "TLS, one replica", "embedded": "V-Stack"}
+TITLES = {**OURS, "gluster": "GlusterFS", "moosefs": "MooseFS", "seaweedfs": "SeaweedFS", "mergerfs": "mergerfs"}
 
 
 class Row(NamedTuple):
@@ -28,15 +28,17 @@ class Row(NamedTuple):
     is_lower_better: bool = False
 
 
-# V-Stack is the first column of each table.
+# The ratio compares the first column of a table with the best one that is not V-Stack.
 TABLES = {
-    ("cluster", "gluster", "moosefs", "seaweedfs"): [
+    ("tls", "cluster", "single", "gluster", "moosefs", "seaweedfs"): [
         Row("read", "cold sequential read, MB/s"),
         Row("read_cpu", "CPU for it, s/GiB", True),
         Row("write", "durable write, MB/s"),
         Row("random", "random 128 KiB reads per second"),
         Row("seek_p99", "1 MiB seek, p99, ms", True),
+        Row("seek_p99_worst", "the same in the worst of a round's four runs", True),
         Row("readers", "100 readers: MB/s"),
+        Row("readers_cpu", "CPU for them, s/GiB", True),
         Row("readers_fairness", "100 readers: slowest / fastest"),
         Row("readers_longest", "100 readers: longest read, ms", True),
         Row("small", "small files with `fsync`, per second"),
@@ -93,11 +95,12 @@ def median_and_range(values: list[float]) -> str:
 
 
 def print_table(names: list[str], rows: list[Row], rounds: dict[str, list[w.Figures]]) -> None:
-    print(f"\n| {names[0]} | {' | '.join(TITLES[name] for name in names)} | ratio |")
+    print(f"\n| | {' | '.join(TITLES[name] for name in names)} | ratio |")
     print("|---" * (len(names) + 2) + "|")
     for row in rows:
         columns = [[figures[row.figure] for figures in rounds[name]] for name in names]
-        ours, *theirs = [statistics.median(column) for column in columns]
+        ours = statistics.median(columns[0])
+        theirs = [statistics.median(column) for name, column in zip(names, columns) if name not in OURS]
         best = min(theirs) if row.is_lower_better else max(theirs)
         ratio = f"{ours / best:.2f}" if best > 0 else ""
         print(f"| {row.title} | {' | '.join(median_and_range(column) for column in columns)} | {ratio} |")
@@ -126,7 +129,7 @@ def main() -> None:
                 results.append(measure_isolated(name, directory, sources, args.size))
                 print(f"round {n + 1}: {name}: {json.dumps(results[-1])}", file=sys.stderr)
     for names, rows in TABLES.items():
-        if names[0] in rounds and any(name in rounds for name in names[1:]):
+        if names[0] in rounds and any(name in rounds and name not in OURS for name in names):
             print_table([name for name in names if name in rounds], rows, rounds)
 
 

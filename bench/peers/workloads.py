@@ -3,6 +3,7 @@
 import filecmp
 import json
 import os
+import statistics
 import subprocess
 import tempfile
 import time
@@ -14,6 +15,7 @@ from typing import Any
 MIB = 1 << 20
 UPLOADS = 10
 READERS = 100
+SEEK_RUNS = 4
 SMALL_FILES = 1000
 
 Figures = dict[str, float]
@@ -108,20 +110,28 @@ def random(s: Subject) -> Figures:
     return {"random": fio(s, "--rw=randread", "--bs=128k", "--number_ios=4000", "--runtime=10")[0]["iops"]}
 
 
-def seek(s: Subject) -> Figures:
+def seek_p99_ms(s: Subject) -> float:
     make_cold(s, s.size_mib)
     job = fio(s, "--rw=randread", "--bs=1M", "--number_ios=200", "--runtime=60")[0]
-    return {"seek_p99": job["clat_ns"]["percentile"]["99.000000"] / 1e6}
+    return float(job["clat_ns"]["percentile"]["99.000000"]) / 1e6
+
+
+def seek(s: Subject) -> Figures:
+    runs = [seek_p99_ms(s) for _ in range(SEEK_RUNS)]
+    return {"seek_p99": statistics.median(runs), "seek_p99_worst": max(runs)}
 
 
 def readers(s: Subject) -> Figures:
     """Each reader reads its own part of the file once."""
     part = f"{s.size_mib // READERS}M"
     make_cold(s, 2 * s.size_mib + 512)
+    cpu_began = machine_cpu_s()
     jobs = fio(s, "--rw=read", "--bs=1M", f"--numjobs={READERS}", f"--size={part}", f"--offset_increment={part}",
                "--runtime=10")
+    cpu_s, total = machine_cpu_s() - cpu_began, sum(job["io_bytes"] for job in jobs)
     rates = [job["io_bytes"] / max(job["runtime"], 1) for job in jobs]
-    return {"readers": sum(job["io_bytes"] for job in jobs) / max(job["runtime"] for job in jobs) / 1e3,
+    return {"readers": total / max(job["runtime"] for job in jobs) / 1e3,
+            "readers_cpu": cpu_s * 1024 * MIB / total,
             "readers_fairness": min(rates) / max(rates),
             "readers_longest": max(job["clat_ns"]["max"] for job in jobs) / 1e6}
 

@@ -4,15 +4,18 @@
  *
  * FILE must exist, and is the mount point. One request is served at a time. It takes SEEK_MS unless
  * it continues the previous one, and a gap that passes the head in less time is read through. A
- * flush costs nothing. The program ends when FILE is unmounted. */
+ * flush costs nothing. The attribute user.seeks of FILE counts the seeks. The program ends when
+ * FILE is unmounted. */
 #define FUSE_USE_VERSION 31
 
 #include <errno.h>
 #include <fcntl.h>
 #include <fuse.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -26,6 +29,7 @@ static struct {
     int64_t mb_per_s, seek_ns;
     off_t head;      /* where the previous request ended */
     int64_t done_ns; /* when it ended */
+    unsigned long seeks;
 } disk;
 
 static int64_t now_ns(void)
@@ -44,10 +48,12 @@ static int64_t transfer_ns(int64_t bytes)
 static void schedule(off_t offset, size_t bytes)
 {
     const int64_t gap_ns = transfer_ns(offset - disk.head), arrival_ns = now_ns();
+    const bool is_seek = offset < disk.head || gap_ns >= disk.seek_ns;
 
     if (arrival_ns > disk.done_ns + QUEUED_NS)
         disk.done_ns = arrival_ns;
-    disk.done_ns += offset >= disk.head && gap_ns < disk.seek_ns ? gap_ns : disk.seek_ns;
+    disk.done_ns += is_seek ? disk.seek_ns : gap_ns;
+    disk.seeks += is_seek;
     disk.done_ns += transfer_ns((int64_t)bytes);
     disk.head = offset + (off_t)bytes;
 }
@@ -68,6 +74,22 @@ static int disk_getattr(const char *path, struct stat *ret, struct fuse_file_inf
     (void)path;
     (void)fi;
     return fstat(disk.fd, ret) < 0 ? -errno : 0;
+}
+
+static int disk_getxattr(const char *path, const char *name, char *value, size_t bytes)
+{
+    char text[32];
+    const int length = snprintf(text, sizeof(text), "%lu", disk.seeks);
+
+    (void)path;
+    if (strcmp(name, "user.seeks") != 0)
+        return -ENODATA;
+    if (bytes == 0)
+        return length;
+    if (bytes < (size_t)length)
+        return -ERANGE;
+    memcpy(value, text, (size_t)length);
+    return length;
 }
 
 static int disk_open(const char *path, struct fuse_file_info *fi)
@@ -97,9 +119,11 @@ static int disk_write(const char *path, const char *buf, size_t bytes, off_t off
 
 int main(int argc, char **argv)
 {
-    static const struct fuse_operations operations = {
-        .getattr = disk_getattr, .open = disk_open, .read = disk_read, .write = disk_write
-    };
+    static const struct fuse_operations operations = { .getattr = disk_getattr,
+                                                       .getxattr = disk_getxattr,
+                                                       .open = disk_open,
+                                                       .read = disk_read,
+                                                       .write = disk_write };
 
     if (argc == 5) {
         disk.mb_per_s = strtol(argv[2], NULL, 10);

@@ -30,7 +30,7 @@ release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static c
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
 dist  mmdebstrap debian-archive-keyring buildah apt-utils gpg gpg-agent git
 coverage clang-14 libclang-rt-14-dev llvm-14
-bench fio python3
+bench fio python3 ffmpeg strace
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs
 LIST
 }
