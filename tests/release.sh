@@ -3,7 +3,8 @@
 #
 #   tests/release.sh BUILD [PATTERN...]     only the steps whose names match a shell pattern
 #
-# Most steps share one queue. Those that measure time, or that use all cores by themselves, follow one at a time.
+# Most steps share one queue. The emulated machines follow, one per core, and then, one at a time, the steps that measure time
+# or use all cores by themselves.
 # A step that has passed is not run again until its inputs change or SOAK_MINUTES grows, so the same command resumes.
 # Except on other platforms, a step with a skipped case has not passed. The exit code is 0 if all selected steps have
 # passed. It needs root, a git checkout and an idle machine.
@@ -49,7 +50,7 @@ each_step() {
 
     "$1" slow make test-slow
     "$1" timing make test-timing
-    for name in debian13 debian12 arm64 linux6.12 smart package dist systemd docker setup12 setup13; do
+    for name in debian13 debian12 dist arm64 package systemd docker setup13 setup12 linux6.12 smart; do
         "$1" "platform-$name" make test-platforms PLATFORM=$name
     done
     for path in tests/e2e/long/*.sh; do
@@ -57,6 +58,7 @@ each_step() {
         # shellcheck disable=SC2086  # a list of words
         "$1" "long-$name" run_test ${settings[$name]:-} "$path"
     done
+    "$1" long-upgrade_packages_1.0 run_test RELEASE=d29d0aa7 tests/e2e/long/upgrade_packages.sh
     for name in test_recover test_scrub test_maint; do
         "$1" "sweep-$name" run_test VS_SWEEP=50 "$BUILD/tests/unit/node/disk/$name"
     done
@@ -82,12 +84,13 @@ is_selected() {
     return 1
 }
 
-# must_be_alone NAME COMMAND...
-must_be_alone() {
+# phase_of NAME COMMAND...: prints queue, emulator or alone.
+phase_of() {
     case $1 in
-    timing | size-* | chaos-mutants) return 0 ;; # They have bounds on time.
-    slow | platform-*) return 0 ;;               # They have queues of their own, or install packages.
-    *) [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}" ;;
+    timing | size-* | chaos-mutants) echo alone ;; # They have bounds on time.
+    slow | platform-debian*) echo alone ;; # They have queues of their own.
+    platform-setup* | platform-linux* | platform-smart) echo emulator ;; # A guest needs a core for itself.
+    *) if [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}"; then echo alone; else echo queue; fi ;;
     esac
 }
 
@@ -175,16 +178,25 @@ stop_steps() {
     exit 130
 }
 
-queue_step() {
-    is_due "$@" && ! must_be_alone "$@" || return 0
-    while [ "$(jobs -pr | wc -l)" -ge "$STEP_JOBS" ]; do wait -n; done
-    LOG_DIR=$RESULTS/$1.logs start_step "$@"
+# start_in_phase NAME COMMAND...: if the step belongs to $phase, as soon as fewer than $slots steps run.
+start_in_phase() {
+    [ "$(phase_of "$@")" = "$phase" ] && is_due "$@" || return 0
+    while [ "$(jobs -pr | wc -l)" -ge "$slots" ]; do wait -n; done
+    if [ "$phase" != alone ]; then
+        LOG_DIR=$RESULTS/$1.logs start_step "$@"
+    elif [ "$2" = run_test ]; then
+        VS_TIMING=1 start_step "$@"
+    else
+        start_step "$@"
+    fi
 }
 
-run_step_alone() {
-    is_due "$@" && must_be_alone "$@" || return 0
-    if [ "$2" = run_test ]; then VS_TIMING=1 start_step "$@"; else start_step "$@"; fi
+# run_phase PHASE SLOTS
+run_phase() {
+    local phase=$1 slots=$2 start=$SECONDS
+    each_step start_in_phase
     wait
+    echo "== the phase $phase took $((SECONDS - start)) s"
 }
 
 print_row() {
@@ -199,9 +211,9 @@ print_row() {
 
 trap stop_steps INT TERM HUP
 mkdir -p "$RESULTS"
-each_step queue_step
-wait
-each_step run_step_alone
+run_phase queue "$STEP_JOBS"
+run_phase emulator "$(nproc)"
+run_phase alone 1
 printf '\n| step | result | commit | seconds | tests | SOAK_MINUTES |\n|---|---|---|---|---|---|\n'
 passed=0 failed=0
 each_step print_row

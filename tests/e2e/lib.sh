@@ -606,12 +606,16 @@ make_package() {
 
 # make_released_package COMMIT FILE: it is built from the git history once.
 make_released_package() {
-    local cache=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-releases/$1 source=$CASE_DIR/release
+    local cache=${XDG_CACHE_HOME:-$HOME/.cache}/vstack-releases/$1 source=$CASE_DIR/release lock
+    mkdir -p "$cache"
+    exec {lock}>"$cache.package.lock"
+    flock "$lock" # Another test may be building it.
     if ! compgen -G "$cache/vstack_*.deb" >/dev/null; then
         mkdir "$source"
         git -C "$ROOT" archive "$1" | tar -x -C "$source"
         env -u CFLAGS DEB_BUILD_OPTIONS=noopt "$source/packaging/deb.sh" "$cache" >"$CASE_DIR/release.log" 2>&1
     fi
+    exec {lock}>&-
     cp "$cache"/vstack_*.deb "$2"
 }
 
