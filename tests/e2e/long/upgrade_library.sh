@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../releases_lib.sh"
 need_root "the library has files of other owners"
 
-RELEASES=${RELEASES:-2f141ed 1df5161 d29d0aa7}
+RELEASES=${RELEASES:-2f141ed 1df5161 d29d0aa7 a7aa1efd}
 SHAPES=${SHAPES:-embedded cluster}
 
 # The functions below use the programs of $VSTACKFS.

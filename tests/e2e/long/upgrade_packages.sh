@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Three machines that run the package of 1.0.0 under systemd get this build's package, one at a time, as
+# Three machines that run the package of RELEASE (default: 1.1.0) under systemd get this build's package, one at a time, as
 # docs/operations/UPGRADING.md describes. A file stays open throughout, and each mixed state accepts a new one.
 # limit: 1800
 . "$(dirname "$0")/../deploy_systemd_lib.sh"
 
-RELEASE=d29d0aa7
+RELEASE=${RELEASE:-a7aa1efd}
 
 is_healthy() {
     dp_status_is "$1" '"\(.state) \(.tolerates.machines)"' "ok 1"
@@ -23,7 +23,7 @@ store_video() {
 
 # dp_machine installs vstack.deb.
 mv "$WORK/vstack.deb" "$WORK/new.deb"
-make_released_package $RELEASE "$WORK/vstack.deb"
+make_released_package "$RELEASE" "$WORK/vstack.deb"
 dp_cluster
 await "$PATIENCE_S" is_healthy alpha
 mkdir "$WORK/videos"
