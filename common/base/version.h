@@ -2,7 +2,7 @@
 #ifndef VS_COMMON_BASE_VERSION_H
 #define VS_COMMON_BASE_VERSION_H
 
-#define VS_VERSION       "1.1.0"
+#define VS_VERSION       "1.2.0"
 #define VS_VERSION_BYTES 48 /* limit of a version with its commit and a NUL */
 
 /* Return the version with the commit of this build, such as "1.0.0+c8e320b". It ends in ".dirty" if
