@@ -1,6 +1,6 @@
 # Installation and the Debian package.
 
-.PHONY: install uninstall deb dist reference
+.PHONY: install uninstall deb dist
 install: all ## programs, man pages, docs, units and completions below $(DESTDIR)$(PREFIX)
 	@packaging/install.sh install $(BUILD) "$(DESTDIR)" "$(PREFIX)"
 
@@ -12,7 +12,3 @@ deb: ## a Debian package in build/, compiled with Debian's hardening flags in bu
 
 dist: ## the files of a release, built in clean Debian roots, in build/dist/TAG (TAG=v1.2.0 SIGNING_KEY=FINGERPRINT)
 	@packaging/dist.sh "$(TAG)" "$(SIGNING_KEY)" "build/dist/$(TAG)"
-
-reference: all ## update the manual's reference of options from the programs' tables
-	@packaging/reference.py $(BUILD) docs/reference/OPTIONS.md >$(BUILD)/OPTIONS.md
-	@cp $(BUILD)/OPTIONS.md docs/reference/OPTIONS.md

@@ -7,6 +7,42 @@
 
 Needs root, and tests/system in PYTHONPATH. See docs/TESTING.md.
 """
+# The checks:
+# - Law 1: At the end, V-Stack is killed. The test searches all disks, libraries and trashes, and then runs `recover`
+#   and `salvage`. It does so at once for what the trash must keep, and after 40 days of nightly jobs for everything
+#   else.
+# - Law 2: On a copy of all disks, the nodes on that many are deleted, and every file is read. Then the metadata is
+#   deleted too, and recovered. A plain "yes" of `safe` states one disk. `status` must name a node that a mounted disk
+#   hides.
+# - Law 3: `recover` and `salvage` must build metadata that mounts, also right after they have failed for the
+#   administrator. No program may crash or hang.
+#
+# A seed selects a machine: five or six disks, a migrated library with `.node` directories, the system disk alone, a
+# local cluster, a bucket with or without disks, or a mirror in a second library. Some are encrypted, and some have no
+# mirror or no trash. Then it selects about 25 steps:
+# - Commands with their options, from the `--help` of the three programs. About one path in eight is a wrong one.
+# - Advice. Every command that a message names is pasted, and whatever a message says may be deleted is deleted.
+# - `mv`, `cp -a`, `rsync`, `ln` and `rm` between the library, its inbox, the mirror, a memory card, the nodes and the
+#   metadata.
+# - Accidents. Disks die, fill up, are absent and return. An older copy of a disk or directory is put back. The power
+#   fails, processes are killed, the bucket fails, and the clock jumps both ways, also while a command or a nightly job
+#   runs.
+# - Chores, such as a disk replacement or a restore, which are mixed with the other steps. Without them, a loss that
+#   needs four steps would be too rare.
+#
+# Fixed sequences (`tests/conservation/restores.py`) restore from a mirror after three disks have died, into an empty
+# and a half-filled library, and from a corrupt copy. `tests/e2e/long/conservation_old_mirrors.sh` does so with the
+# mirrors of earlier releases.
+#
+# What counts as giving a file up is defined in `tests/conservation/ledger.py`. A command may lose nothing unless
+# `tests/conservation/consent.py` names it.
+#
+# Each seed has its own mount, PID and network namespaces, and its own root, so defaults such as `/var/lib/vstack` are
+# not the host's. A command with an operand outside them is refused. The disks and clocks are those of the model test,
+# but timers run up to 50 times faster, and `VSTACK_MIN_TIMEOUT` is set.
+#
+# A run ends with how often each command succeeded, and fails if one never did in 100 attempts. The laws are blind to
+# names, permissions and wrong messages. The bucket is never destroyed, and there is no cluster from `vstackfs setup`.
 import argparse
 import collections
 import contextlib

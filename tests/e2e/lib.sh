@@ -48,7 +48,10 @@ no_trash() {
 }
 
 # default_timeouts COMMAND...: for the processes that must notice a frozen node or an outage of the metadata.
-# Without a command it applies to the rest of the case. Such processes can also time out on a slow machine.
+# Without a command it applies to the rest of the case. Such processes can also time out on a slow machine,
+# so the case waits for the right state (await, cl_stored_as, despite_timeouts). It can still fail if the machine stalls for
+# 5 s or more. So can one that depends on a timeout that VSTACK_MIN_TIMEOUT does not raise, such as an object store's, or
+# on programs that systemd starts in a container, which have the default timeouts.
 default_timeouts() {
     if [ $# -eq 0 ]; then VSTACK_MIN_TIMEOUT=0; else VSTACK_MIN_TIMEOUT=0 "$@"; fi
 }

@@ -3,6 +3,52 @@
 
 Needs root. See docs/TESTING.md.
 """
+# It drives real mounts with the default settings and timeouts: an embedded one, and a local cluster with two mounts.
+# Each disk is a loop device, with ext4 and XFS in turn. A seed selects 60 steps: file operations, changes of modes and
+# ACLs, descriptors that stay open, the inbox, `import`, `export` and `mirror`, administration commands, recovery
+# commands and faults. A power cut shuts all file systems down without flushing them. Days pass by a shift of the wall
+# clock and the running time. After each step the library and the trash are compared with a model.
+#
+# The promises, and how each is checked. Only some seeds have the groups that are named.
+# - Acknowledged content reads back. Every file and open descriptor is read.
+# - Every acknowledged version is in the library or in the trash, unless a documented rule removed it. `trash ls` must
+#   list it. `trash restore` and `undo` must give the earlier content. If the model predicts that a former name is
+#   taken, `undo` may report that, and must be exact after the remedy.
+# - Content that has been below a directory with the policy `hold` stays until it is released. It must survive `trash
+#   empty`, expiry and exports, also after moves to other folders. (`--groups holds`)
+# - A snapshot shows the library as it was. Each step compares the snapshot of an earlier step with the model.
+# - A mirror keeps every version and whatever its user puts into it, and `mirror --restore` brings back all that it has
+#   made, from a disk or a second library. Runs and restores are killed, and DEST is changed. (`--groups mirrors`)
+# - `undo --damaged` reverts only the files with an alarm, and a mirror repairs a library that has lost three disks. A
+#   fixed sequence gives each command a wrong operand, kills it, and runs it twice.
+# - A repack changes nothing that a program can see. Files are written in pieces, and other steps meet their repack.
+#   (`--groups downloads`)
+# - Modes and ACLs are inherited as acl(5) describes, and survive the trash, snapshots, recovery, `import`, `export` and
+#   `mirror`. Each step compares them with the model. (`--groups acls`)
+# - What `safe`, `node remove`, `node replace` and `gc` allow to be deleted is not needed. The test deletes it, and
+#   reads with a new worker.
+# - The fault tolerance that `status` states is real. On a copy of all disks, that many are removed. The library must be
+#   readable, and salvage must recover it.
+# - Old or empty metadata never harms the nodes. The metadata is copied while mounted, in an upload or unmounted, and
+#   put back later, or it is emptied. If it mounts, nothing may be missing. A refusal must name `vstackfs recover` and
+#   leave every fragment as it was. `recover` (also repeated, killed or mistyped), or the current metadata, must then
+#   give the whole library. (`--groups rollback`)
+# - `recover` merges histories whatever their clocks. After a rollback, two histories write the same names under random
+#   clocks, each with its own disks or after `--keep`. `recover`, also repeated, killed or without the metadata, must
+#   give every file of both. (`--groups forks`)
+# - The disks can be read without V-Stack. After each run without a bucket, `vstack-extract` must give the tree of the
+#   mount, with as many disks missing as `status` tolerates. Files that the inbox may still move are not compared.
+# - Sound metadata is never refused. It must mount and accept changes after every fault, and after a drill with restored
+#   or salvaged metadata.
+# - What `status` promises happens. An announced repair must finish. When the faults end, the state must return to `ok`.
+#
+# `--variants` selects other libraries: `encrypted`, `bucket` (beside the disks), `only-bucket`, `btrfs` (for all nodes)
+# and `small-files` (which go to the nodes). The bucket is in `tests/support/s3_server.py`, and has no faults.
+#
+# An error is accepted only as documented: `ENOSPC` on a full metadata disk, `EIO` for unsynced data after a crash, and
+# timeouts in a cluster. The affected files must then be in their old state, or on the way to the new one. The test does
+# not model owners, times, other extended attributes, symbolic links, key changes or several machines. It runs as root,
+# so it checks which ACLs are stored, not whom they admit.
 import argparse
 import collections
 import os

@@ -2,10 +2,19 @@
 """The year test: a household and a small studio use a library without a mistake, and must hear nothing of it.
 
 `status` is never worse than ok except for space, no alert is sent, and every mirror run exits with 0. Each seed has
-one disaster, which must raise an alert within a day, and whose printed remedy must bring everything back.
+one disaster, which must raise an alert, and whose printed remedy must bring everything back.
 
 Needs root, and tests/system and tests/conservation in PYTHONPATH. See docs/TESTING.md.
 """
+# A seed plays 365 days of a household and a small studio, with the shipped defaults, an archive and a nightly mirror.
+# It uses ffmpeg, mkvpropedit, jdupes, rsync and restic, and imitates the file operations of download clients, cameras,
+# file managers and Time Machine. The machine is off for ten days, and its disks are nearly full for six. The library
+# has about 100 small files, and the cameras run for 30 days.
+#
+# Three activities cannot be told from damage; each occurs once, and its alarm must end with one command. Each seed also
+# has one disaster: ransomware, `rm -rf`, a broken transcoder, or a client that zeroes the start of a video on each of
+# 16 days. It must raise an alert within an hour and not reach the mirror, and the remedy that `status` prints must
+# bring everything back.
 import argparse
 import os
 import pickle
