@@ -91,8 +91,10 @@ static bool is_accounted_for(const struct salvage *s, const struct log_span *spa
 
     if (span->last_change == 0 || record->is_used)
         return true;
+    /* Slots before the first run have no stamp. The id of their record proves nothing if it is the
+     * newest one, because it was reserved after the last of its slots. */
     if (!record->has_run || span->run == 0)
-        return lineage_knows_id(&s->known, &record->id);
+        return record->is_applied || lineage_knows_id(&s->known, &record->id);
     return lineage_covers(&s->known, (struct stamp){ span->run, span->last_change });
 }
 

@@ -282,6 +282,25 @@ for released in "$ROOT"/tests/released/*/alarms.tar.xz; do
     rm -rf "$DATA" "$CASE_DIR/mirror"
 done
 
+# The first log record after an upgrade has slots from before the first run. A salvage that applies it lacks nothing, also
+# while it is the newest record, whose id the metadata cannot know.
+for released in "$ROOT"/tests/released/*/alarms.tar.xz; do
+    echo "== $released, salvaged after its first start"
+    tar -C "$CASE_DIR" --xattrs -xf "$released" alarms
+    DATA=$CASE_DIR/alarms
+    vs_mount
+    mkdir "$MNT/new"
+    vs_umount
+    "$ROOT/node/directory/vstack-extract.py" --list "$DATA"/nodes/* >"$CASE_DIR/said"
+    rm -r "$DATA/meta"
+    vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out" || fail "salvage: $(cat "$CASE_DIR/salvage.out")"
+    vs_mount
+    rmdir "$MNT/new"
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+done
+
 # ACLs are kept, and inherited.
 for released in "$ROOT"/tests/released/*/acls.tar.xz; do
     echo "== $released"
