@@ -3,7 +3,7 @@
 # limit: 3600
 . "$(dirname "$0")/../lib.sh"
 
-ROUNDS=${ROUNDS:-10} FILES_PER_ROUND=48000
+ROUNDS=${ROUNDS:-12} FILES_PER_ROUND=48000 # The caches of the metadata are full after about eight.
 INDEX_BYTES_PER_FILE=96 # Its creation and its deletion stay in the index of the trash until they expire.
 
 anonymous_kib() { awk '/^RssAnon/ { print $2 }' "/proc/$(vs_worker_pid)/status"; }

@@ -16,8 +16,13 @@ at_exit() {
 
 for disk in new spare third; do smart_disk "$WORK/$disk"; done
 cl_up --nodes 6 --metas 1 --allow-faults --repair-after 3600
-make_bytes "$WORK/archive" $((32 * CHUNK)) # With slow nodes, its repair lasts long enough to be seen.
-cp "$WORK/archive" "$MNT/archive"
+# A file is on five of the six nodes, so it takes several to give each node some. With slow nodes, their repair lasts long
+# enough to be seen.
+make_bytes "$WORK/video" $((7 * CHUNK))
+for n in {1..6}; do cp "$WORK/video" "$MNT/video$n"; done
+for name in n3 n6; do
+    await "$PATIENCE_S" status_is ".nodes[] | select(.id == \"$name\") | .fragment_bytes > 4 * $CHUNK" true
+done
 "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 --web-manage >"$WORK/ready" &
 web=$!
 await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
@@ -25,7 +30,7 @@ cl_kill9 n3
 # The page shows the failure at once, but only a node that the replica has declared down can be replaced.
 await "$PATIENCE_S" grep -q 'node n3: .* -> down' "$DATA/log/meta-1.log"
 python3 "$ROOT/tests/e2e/web_cluster_disks.py" "http://$(sed 's/.* //' "$WORK/ready")/"
-same "$WORK/archive" "$MNT/archive"
+for n in {1..6}; do same "$WORK/video" "$MNT/video$n"; done
 kill "$web"
 await "$PATIENCE_S" process_gone "$web"
 cl_down
