@@ -30,7 +30,7 @@ for sample in "$ROOT"/tests/released/*/*.tar.xz; do
     if [[ $kind =~ ^(data|cluster|encrypted|effects)$ ]]; then
         # Each file that it gives, named or not, has bytes that the library had. What the kill cut off is not in the manifest.
         sums "$WORK/out" | grep -Ev '(flushed in|copied into)' | cut -d ' ' -f 1 | sort -u >"$WORK/extracted"
-        [ "$status" != 0 ] || diff <(grep -E '^[0-9a-f]{64} ' "${sample%.tar.xz}.manifest" | cut -d ' ' -f 1 | sort -u) "$WORK/extracted"
+        [ "$status" != 0 ] || diff <(grep -E '^\\?[0-9a-f]{64} ' "${sample%.tar.xz}.manifest" | cut -d ' ' -f 1 | sort -u) "$WORK/extracted"
         at_least "the files" "$(grep -cFf "$WORK/extracted" "${sample%.tar.xz}.manifest")" 2
     fi
     if [[ $kind =~ ^(data|encrypted|trash|crc64|guard)$ ]]; then
