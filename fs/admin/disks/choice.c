@@ -90,6 +90,15 @@ void disk_choice_print(const struct disk_list *list, unsigned offer)
     putchar('\n');
 }
 
+void disk_choice_print_unmounted_nodes(const struct disk_list *list)
+{
+    for (const struct host_disk *d = list->disks; d < list->disks + list->count; d++)
+        if (d->content == DISK_NODE && !d->is_mounted)
+            printf("%s is not mounted. If this library lacks it, bring it back with its data:\n"
+                   "  vstackfs node add %s\n\n",
+                   d->name, d->device);
+}
+
 /* ---- by numbers ---- */
 
 /* Set ret[N] to the index of disk N. Returns the highest number. */

@@ -17,6 +17,8 @@
     "V-Stack formats only blank disks. To reuse another, see man vstackfs-setup."
 
 void disk_choice_print(const struct disk_list *list, unsigned offer);
+/* Say how to attach each node whose disk is not mounted, such as one that a recovery has lacked. */
+void disk_choice_print_unmounted_nodes(const struct disk_list *list);
 
 /* Count the disks that have this role, and one of these contents. */
 unsigned disk_choice_count(const struct disk_list *list, enum disk_role role, unsigned contents);

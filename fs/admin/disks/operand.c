@@ -111,6 +111,7 @@ int disk_operands_ask(struct disk_operands *o, const char **ret_path)
     if (lock < 0)
         return 1;
     disk_choice_print(o->list, DISK_OFFER_NEW);
+    disk_choice_print_unmounted_nodes(o->list);
     offered = disk_choice_count(o->list, DISK_UNUSED, DISK_OFFER_NEW);
     if (offered == 0)
         return cli_fail("no disk is blank or empty; connect a new one. " DISK_REUSE_ADVICE);

@@ -48,7 +48,11 @@ bool found_library_exists(const struct standalone *s)
 static void choose_all_disks(struct disk_list *list)
 {
     for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
-        if (d->content == DISK_NODE)
+        /* After a power cut, a new node is only in the journal of its file system, which is not
+         * read until that is mounted. */
+        const bool may_hide_node = d->content == DISK_EMPTY && !d->is_mounted;
+
+        if (d->content == DISK_NODE || may_hide_node)
             d->role = DISK_FOR_LIBRARY;
         else if (d->content == DISK_MIRROR)
             d->role = DISK_FOR_MIRROR;

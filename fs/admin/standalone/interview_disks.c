@@ -124,6 +124,8 @@ int interview_disks(struct standalone *s)
 
     if (lacks_disks || (s->may_ask && !are_all_named)) {
         disk_choice_print(s->disks, offer_of(s));
+        if (s->has_library)
+            disk_choice_print_unmounted_nodes(s->disks);
         puts(DISK_REUSE_ADVICE "\n");
     }
     if (choose_library_disks(s) < 0)

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 void cli_resolve_hung(const char *path, char ret[CLI_PATH_BYTES])
 {
@@ -49,6 +50,8 @@ void cli_fail_control(const char *mount, const char *name, int error)
         cli_fail("%s: the process of this mount has exited; mount it again as before, or remove it "
                  "with `vstackfs umount %s`",
                  mount, cli_quote(mount, quoted));
+    else if (error == -EACCES && geteuid() != 0)
+        cli_fail("%s/.vstack/%s: %s; run this command with sudo", mount, name, strerror(-error));
     else
         cli_fail("%s/.vstack/%s: %s%s", mount, name, strerror(-error),
                  error == -ENOENT ? "; is that a V-Stack mount?" : "");

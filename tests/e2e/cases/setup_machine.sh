@@ -147,3 +147,32 @@ nas systemctl is-enabled vstack-mirror@main.timer
 nas_smb videos3 'put /case/video Trip/second; get Trip/video /case/back'
 same "$WORK/video" "$WORK/back"
 nas cmp /case/video /mnt/mirror/Trip/video
+
+echo "== a user is told to use sudo"
+exits 1 nas setpriv --reuid anna --regid anna --init-groups vstackfs gc 2>"$WORK/out"
+says 'with sudo'
+
+# node_disk NAME [COMMAND...]: the command runs just before the disk is unmounted.
+node_disk() {
+    new_disk "$1"
+    mkfs.xfs -q -L vstack "$DISKS/$1"
+    mount --mkdir "$DISKS/$1" "$WORK/node"
+    touch "$WORK/node/store.id"
+    "${@:2}"
+    umount "$WORK/node"
+}
+
+echo "== the lists of disks lead to a node that is not mounted"
+node_disk j
+nas_plug_disks
+nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=alerts 'key=\n'
+says "node add $(readlink "$DISKS/j")"
+exits 1 nas /case/terminal.py log=/case/out see=Format 'key=n\n' -- vstackfs node replace n1
+says "node add $(readlink "$DISKS/j")"
+remove_disk j
+
+echo "== a node that is only in the journal of its file system, as after a power cut, is found on a new system disk"
+node_disk k xfs_io -x -c 'shutdown -f' "$WORK/node"
+nas_install third
+exits 1 nas_dialog 'see=Mount these disks?' 'key=y\n'
+says 'not what it seemed \(a V-Stack node'
