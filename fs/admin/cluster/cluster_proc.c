@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/cluster/port.h"
 #include "common/http/identity.h"
+#include "common/os/min_timeout.h"
 #include "fs/admin/cluster/daemon.h"
 #include <arpa/inet.h>
 #include <dirent.h>
@@ -129,12 +130,23 @@ static int proc_open(const struct cluster_proc *p)
     return fd;
 }
 
+/* A process that was just killed has lost its program, but may still hold its port and locks. */
+static void await_exit(pid_t pid)
+{
+    VS_AUTO_FD int fd = pid > 0 ? daemon_open_child(pid) : -1;
+
+    if (fd >= 0 && daemon_has_ended(pid))
+        (void)daemon_wait(fd, vs_timeout_ms(KILLED_MS)); /* If it stays, the start reports that. */
+}
+
 int cluster_proc_runs(struct cluster_proc *p, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FD int fd = proc_open(p);
 
-    if (fd < 0)
+    if (fd < 0) {
+        await_exit(p->member->pid);
         return 0;
+    }
     /* The process may be starting. */
     for (unsigned ms = 0; ms < CLOSING_MS; ms += LISTEN_STEP_MS) {
         if (listens(p->member))

@@ -26,8 +26,8 @@ bool daemon_has_ended(pid_t pid);
 /* Open a pidfd of the process if daemon_is() is true of it; the caller closes it. -ESRCH means that
  * daemon_is() is false. */
 int daemon_open(pid_t pid, const char *program, const char *arg);
-/* Open a pidfd of a child that nobody has waited for yet, even if it has not reached execv(). The
- * caller closes it. */
+/* Open a pidfd without checking the program: of a child that has not reached execv(), or of a
+ * process that is exiting. The caller closes it. */
 int daemon_open_child(pid_t pid);
 int daemon_signal(int pidfd, int sig);
 /* Wait until the process has ended. Returns 0 or -ETIMEDOUT. */

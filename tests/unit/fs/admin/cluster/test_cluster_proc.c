@@ -4,6 +4,8 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/os/min_timeout.h"
+#include "fs/admin/cluster/daemon.h"
 #include "tests/support/temp_dir.h"
 #include "tests/support/timing.h"
 
@@ -138,6 +140,31 @@ static void a_number_of_somebody_else_is_no_process_of_ours(void **state)
     assert_int_equal(rig->member.pid, 0);
 }
 
+/* After kill -9, /proc no longer shows the program while its threads still hold the port. */
+static void a_process_that_is_exiting_is_awaited(void **state)
+{
+    struct rig *rig = *state;
+    const pid_t pid = fork();
+    int status;
+
+    if (pid == 0) {
+        execlp("python3", "python3", "-c",
+               "import ctypes, os, threading\n"
+               "threading.Timer(0.3, os._exit, [0]).start()\n"
+               "ctypes.CDLL(None).pthread_exit(None)\n",
+               NULL);
+        _exit(1);
+    }
+    for (unsigned ms = 0; ms < HANG_MS && !daemon_has_ended(pid); ms++)
+        usleep(1000);
+    rig->member.pid = pid;
+    vs_min_timeout_set_ms(HANG_MS);
+    assert_int_equal(cluster_proc_runs(&rig->proc, rig->why), 0);
+    vs_min_timeout_set_ms(0);
+    assert_int_equal(waitpid(pid, &status, WNOHANG), pid);
+    assert_int_equal(status, 0);
+}
+
 #define RULE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -147,6 +174,7 @@ int main(void)
         RULE(one_that_ends_is_told_with_its_last_line),
         RULE(an_address_stays_unless_it_may_move),
         RULE(a_number_of_somebody_else_is_no_process_of_ours),
+        RULE(a_process_that_is_exiting_is_awaited),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
