@@ -291,9 +291,8 @@ test-sanitized: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(SANITIZED_CASES) ## with VA
 	@$(RUN_TESTS) $(call by_speed,$(TEST_PROGRAMS) $(filter $(SANITIZED_CASES),$(chosen_cases)))
 
 test-slow: ## all cases and sanitizer runs in tests/slow.txt, of which .ci/run takes a share
-	@$(MAKE) --no-print-directory test-extended SLOW=1
-	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=asan
-	@$(MAKE) --no-print-directory test-sanitized SLOW=1 VARIANT=tsan
+	@failed=; for goal in test-extended 'test-sanitized VARIANT=asan' 'test-sanitized VARIANT=tsan'; do \
+	    $(MAKE) --no-print-directory $$goal SLOW=1 || failed=1; done; [ -z "$$failed" ]
 
 ifeq ($(VARIANT),coverage)
 coverage: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library $(TEST_PROGRAMS)

@@ -3,8 +3,8 @@
 #
 #   tests/release.sh BUILD [PATTERN...]     only the steps whose names match a shell pattern
 #
-# Most steps share one queue. The emulated machines follow, one per core, and then, one at a time, the steps that measure time
-# or use all cores by themselves.
+# Most steps share one queue. Those that need a core for themselves follow, one per core, and then, one at a time, the
+# steps that use all cores or have tight bounds on time.
 # A step that has passed is not run again until its inputs change or SOAK_MINUTES grows, so the same command resumes.
 # Except on other platforms, a step with a skipped case has not passed. The exit code is 0 if all selected steps have
 # passed. It needs root, a git checkout and an idle machine.
@@ -49,10 +49,10 @@ each_step() {
         [meta_chaos]="FAULTS=100 KILLS=25 FREEZES=25 GAP_MS=1000")
 
     "$1" slow make test-slow
-    "$1" timing make test-timing
     for name in debian13 debian12 dist arm64 package systemd docker setup13 setup12 linux6.12 smart; do
         "$1" "platform-$name" make test-platforms PLATFORM=$name
     done
+    "$1" timing make test-timing
     for path in tests/e2e/long/*.sh; do
         name=$(basename "$path" .sh)
         # shellcheck disable=SC2086  # a list of words
@@ -84,12 +84,13 @@ is_selected() {
     return 1
 }
 
-# phase_of NAME COMMAND...: prints queue, emulator or alone.
+# phase_of NAME COMMAND...: prints queue, core or alone.
 phase_of() {
     case $1 in
-    timing | size-* | chaos-mutants) echo alone ;; # They have bounds on time.
+    size-* | chaos-mutants) echo alone ;;  # They have bounds on time.
     slow | platform-debian*) echo alone ;; # They have queues of their own.
-    platform-setup* | platform-linux* | platform-smart) echo emulator ;; # A guest needs a core for itself.
+    platform-setup* | platform-linux* | platform-smart) echo core ;; # An emulated machine starves in the queue.
+    timing | long-machine_* | long-deployment_faults | long-cluster_idle) echo core ;; # They mostly wait for timeouts.
     *) if [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}"; then echo alone; else echo queue; fi ;;
     esac
 }
@@ -182,13 +183,9 @@ stop_steps() {
 start_in_phase() {
     [ "$(phase_of "$@")" = "$phase" ] && is_due "$@" || return 0
     while [ "$(jobs -pr | wc -l)" -ge "$slots" ]; do wait -n; done
-    if [ "$phase" != alone ]; then
-        LOG_DIR=$RESULTS/$1.logs start_step "$@"
-    elif [ "$2" = run_test ]; then
-        VS_TIMING=1 start_step "$@"
-    else
-        start_step "$@"
-    fi
+    [ "$phase" = alone ] || local -x LOG_DIR=$RESULTS/$1.logs
+    [ "$phase" = queue ] || [ "$2" != run_test ] || local -x VS_TIMING=1
+    start_step "$@"
 }
 
 # run_phase PHASE SLOTS
@@ -212,7 +209,7 @@ print_row() {
 trap stop_steps INT TERM HUP
 mkdir -p "$RESULTS"
 run_phase queue "$STEP_JOBS"
-run_phase emulator "$(nproc)"
+run_phase core "$(nproc)"
 run_phase alone 1
 printf '\n| step | result | commit | seconds | tests | SOAK_MINUTES |\n|---|---|---|---|---|---|\n'
 passed=0 failed=0

@@ -29,7 +29,7 @@ check() {
     echo "$rc:$(xargs <"$CASE_DIR/calls")"
 }
 
-equal "first run" "$(check abc fails)" "1:test-slow test-timing"
+equal "first run" "$(check abc fails)" "1:test-timing test-slow"
 finds -E '^\| slow \| passed \| abc \| [0-9]+ \| 5 passed, 0 failed' "$WORK/table"
 finds '^| timing | FAILED | abc |' "$WORK/table"
 finds '^| long-s3_minio | not run |' "$WORK/table"
@@ -50,9 +50,9 @@ change_repeats() {
 change_repeats README.md ''
 change_repeats docs/picture.webp ''
 change_repeats tests/e2e/long/s3_minio.sh ''
-change_repeats tests/e2e/cases/one.sh 'test-slow test-timing'
-change_repeats tests/e2e/lib.sh 'fuzz test-slow test-timing'
-for _ in new changed; do change_repeats fs/source.c 'fuzz test-slow test-timing'; done
+change_repeats tests/e2e/cases/one.sh 'test-timing test-slow'
+change_repeats tests/e2e/lib.sh 'fuzz test-timing test-slow'
+for _ in new changed; do change_repeats fs/source.c 'fuzz test-timing test-slow'; done
 
 # Each of two steps ends only when both have started. The first in the order must wait for them.
 for n in 2 3; do
@@ -75,7 +75,7 @@ mkdir -p "$DATA/log"
 seq 1000 >"$DATA/log/meta-1.log"
 fail "on purpose"
 CASE
-equal "run with a failing case" "$(check ghi runs)" "1:test-slow test-timing"
+equal "run with a failing case" "$(check ghi runs)" "1:test-timing test-slow"
 rm -r "$CASE_DIR/build"
 equal "its repetition" "$(check ghi passes)" 0:test-timing
 finds 'on purpose' "$WORK"/results/timing.failed-*/failing.log
