@@ -40,7 +40,7 @@ static bool read_subvolume(int fd, struct btrfs_ioctl_get_subvol_info_args *ret)
 {
     memset(ret, 0, sizeof(*ret));
     return file_system_type(fd) == BTRFS_SUPER_MAGIC &&
-           ioctl(fd, BTRFS_IOC_GET_SUBVOL_INFO, ret) == 0;
+           ioctl(fd, BTRFS_IOC_GET_SUBVOL_INFO, ret) >= 0; /* Linux 6.18 can return 1. */
 }
 
 static bool is_read_only(const struct btrfs_ioctl_get_subvol_info_args *info)
