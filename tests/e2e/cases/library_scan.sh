@@ -28,6 +28,7 @@ for film in "${films[@]}"; do
     bytes=$((bytes_now - bytes)) read=$((read_now - read)) trips=$((trips_now - trips))
     echo "${film##*/}: $bytes bytes from stores in $trips round trips; $read bytes were read"
     # Of each block of 64 KiB that a read touches, all is fetched. ffprobe itself reads 1 to 8 MB of these films.
-    at_most "bytes from stores for ${film##*/}" "$bytes" $((read * 5 / 4))
+    # That adds a block to each range, on average, and a fragmented MP4 has many.
+    at_most "bytes from stores for ${film##*/}" "$bytes" $((read * 5 / 4 + $(vs_info "$film" .probe_ranges) * 65536))
     at_most "round trips for ${film##*/}" "$trips" 2
 done
