@@ -176,5 +176,7 @@ void inbox_view_changes(struct lines *l, const struct vs_json *before, const str
 
 bool inbox_view_is_empty(const struct vs_json *now)
 {
-    return vs_json_count(vs_json_get(now, "files")) == 0;
+    const bool lacks_result = vs_json_get(now, "publishing") != NULL;
+
+    return vs_json_count(vs_json_get(now, "files")) == 0 && !lacks_result;
 }

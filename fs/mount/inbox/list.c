@@ -254,11 +254,13 @@ static int list_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, vo
     return list_provisional(fs, arg, e->attr.ino);
 }
 
-static void list_results(struct inbox *b, struct vs_json *results)
+static void list_results(struct inbox *b, struct vs_json *report, struct vs_json *results)
 {
     unsigned first;
 
     VS_LOCK_SCOPE(&b->lock);
+    if (b->publishing_count > 0)
+        vs_json_set_bool(report, "publishing", true);
     first = b->result_count > INBOX_RESULTS_MAX ? b->result_count - INBOX_RESULTS_MAX : 0;
     for (unsigned n = first; n < b->result_count; n++) {
         const struct inbox_result *r = &b->results[n % INBOX_RESULTS_MAX];
@@ -285,7 +287,7 @@ struct vs_json *inbox_list(struct vsfs *fs)
 
     if (r == 0)
         r = inbox_walk(fs, list_one, &l);
-    list_results(fs->inbox, results);
+    list_results(fs->inbox, j, results);
     vs_json_set(j, "files", l.files);
     vs_json_set(j, "results", results);
     if (r == 1)

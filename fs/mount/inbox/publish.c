@@ -208,6 +208,12 @@ static uint8_t taken_policy(const struct vsfs *fs, struct inbox_name at, enum pu
     return file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP ? NS_TAKEN_REPLACE : fs->opt.taken;
 }
 
+static void count_publishing(struct inbox *b, int change)
+{
+    VS_LOCK_SCOPE(&b->lock);
+    b->publishing_count += change;
+}
+
 /* Publish a file without further checks. The caller holds inode->names. */
 static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look,
                    enum publish_mode mode, struct ns_answer *ret)
@@ -241,10 +247,12 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
         name = s->at;
     e.name = name.text;
     e.name_len = name.len;
+    count_publishing(fs->inbox, 1);
     if (r == 0 || s->card_dir == 0) /* Without its number, a file would join another card. */
         r = vsfs_change(fs, &e, ret);
     if (r == 0)
         published(fs, s, ret, look, mode);
+    count_publishing(fs->inbox, -1);
     if (r == 0 || mode == PUBLISH_FOR_TRASH)
         return r;
     if (alias)

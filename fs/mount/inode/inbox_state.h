@@ -89,6 +89,7 @@ struct inbox {
     unsigned expected_count, waiting_count;
     struct inbox_result results[INBOX_RESULTS_MAX]; /* a ring */
     unsigned result_count;                          /* number of results since the start */
+    int publishing_count; /* files that may have left the inbox, and have no result yet */
 };
 
 /* Return a directory of the inbox, or NULL. The caller holds b->lock. */

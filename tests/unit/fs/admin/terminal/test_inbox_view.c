@@ -70,6 +70,8 @@ static void only_what_is_new_is_a_change(void **state)
     says(&l, "gone         b.mkv\n");
     assert_false(inbox_view_is_empty(a));
     assert_true(inbox_view_is_empty(none));
+    vs_json_set_bool(none, "publishing", true);
+    assert_false(inbox_view_is_empty(none));
     vs_json_free(a);
     vs_json_free(b);
     vs_json_free(none);
