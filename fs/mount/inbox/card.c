@@ -297,6 +297,7 @@ static int entry_compare(struct vsfs *fs, struct card_entry *e, struct inbox_nam
     r = inbox_look_at_pair(fs, &e->attr, &there, &e->look);
     sum->has_conflict = r == 0;
     sum->common_files += r == 1;
+    sum->completes_file |= e->look.part != 0;
     return r < 0 ? r : 0;
 }
 

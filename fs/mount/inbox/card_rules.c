@@ -33,6 +33,7 @@ enum card_fit card_fit_of(const struct card_comparison *c)
 {
     const bool card_has_more = c->card_files > c->common_files;
     const bool folder_has_more = c->folder_files > c->common_files;
+    const bool adds_content = card_has_more || c->completes_file;
 
     if (c->has_conflict)
         return CARD_FIT_NONE;
@@ -41,7 +42,7 @@ enum card_fit card_fit_of(const struct card_comparison *c)
     if (!folder_has_more)
         return card_has_more ? CARD_FIT_COMPLETES : CARD_FIT_EQUAL;
     /* A file manager may write its metadata, which is not counted, after everything else. */
-    if (c->is_previous && (card_has_more || c->card_files == 0))
+    if (c->is_previous && (adds_content || c->card_files == 0))
         return CARD_FIT_REST;
     return card_has_more ? CARD_FIT_NONE : CARD_FIT_PART;
 }

@@ -22,6 +22,7 @@ bool card_is_folder_name(const char *name, size_t len);
 struct card_comparison {
     size_t card_files, folder_files;
     size_t common_files; /* The folder has them, or an interrupted copy of them. */
+    bool completes_file; /* The folder has only an interrupted copy of one of them. */
     bool has_conflict;   /* One path has other content in the folder. */
     bool is_previous;    /* This directory of the inbox has last published into this folder. */
 };

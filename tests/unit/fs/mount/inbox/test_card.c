@@ -150,6 +150,20 @@ static void a_new_copy_completes_an_interrupted_one(void **state)
     check_card(r, "AVCHD (2)", "two", 3);
 }
 
+/* The repeated name publishes the cut clip with the new files. No later file is new by its name. */
+static void a_clip_that_completes_a_cut_one_is_the_rest_of_its_card(void **state)
+{
+    struct names_rig *r = *state;
+
+    publish_card(r, "one");
+    put(r, "0.MTS", "tw");
+    put(r, "INDEX", "two");
+    publish_card(r, "two");
+    pause_for(r, CARD_REST_WAIT_S);
+    check_card(r, "AVCHD (2)", "two", 3);
+    assert_int_equal(file_count(r, INBOX, "AVCHD"), 0);
+}
+
 static void a_repeated_name_ends_the_card_at_the_last_pause(void **state)
 {
     struct names_rig *r = *state;
@@ -254,6 +268,7 @@ int main(void)
         NAMES_TEST(a_beginning_that_the_library_has_waits_for_its_rest),
         NAMES_TEST(the_rest_of_a_paused_copy_joins_its_beginning),
         NAMES_TEST(a_new_copy_completes_an_interrupted_one),
+        NAMES_TEST(a_clip_that_completes_a_cut_one_is_the_rest_of_its_card),
         NAMES_TEST(a_repeated_name_ends_the_card_at_the_last_pause),
         NAMES_TEST(a_card_waits_for_an_open_file),
         NAMES_TEST(a_card_waits_for_a_cut_clip_until_it_is_published_by_command),
