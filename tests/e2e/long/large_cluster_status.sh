@@ -45,8 +45,8 @@ for n in 1 2 3; do
     hm_ready meta-$n
     eventually_equal "replicas" "1 up 2 up 3 up" hm_replicas --mount "$MNT"
 done
-await 3000 holds '.state == "ok" and .repair.tolerates != null'
-at_least "chunks" "$(vs_status .chunks)" $((CHUNKS + 6))
+# The report has no `chunks` while the mount is counting them.
+await 3000 holds ".state == \"ok\" and .repair.tolerates != null and .chunks >= $((CHUNKS + 6))"
 
 hm_kill9 n1
 await "$PATIENCE_S" holds ".cause == \"node_down\" and .chunks_lost == 0 and .chunks_degraded > $CHUNKS / 2"
