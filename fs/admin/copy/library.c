@@ -5,7 +5,9 @@
 #include "common/base/sha.h"
 #include "common/os/device.h"
 #include "fs/mount/report/safe.h"
+#include "fs/mount/report/schemes.h"
 #include "fs/mount/write/statfs.h"
+#include "meta/model/placement.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -117,16 +119,35 @@ const char *copy_library_node_in_memory(const struct copy_library *l)
     return NULL;
 }
 
+static bool node_is_full(const struct vs_json *node)
+{
+    bool is_full;
+
+    return vs_json_get_bool(node, "full", &is_full) == 0 && is_full;
+}
+
+/* Return the room for the scheme that new files get while no node is full. */
+static uint64_t unnarrowed_room(const struct copy_library *l, const struct statfs_store *stores,
+                                unsigned count)
+{
+    const struct vs_redundancy configured = schemes_configured(vs_json_get(l->status, "space"));
+    const struct vs_redundancy usual = { VS_RED_RS, 3, 2 };
+    const struct vs_redundancy red =
+        placement_form(configured.kind != VS_RED_NONE ? &configured : &usual, count, count);
+
+    return statfs_room(stores, count, &red);
+}
+
 uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *pools,
                                const uint64_t *freed, unsigned count)
 {
     const uint64_t now = cli_number(vs_json_get(l->status, "space"), "room_bytes");
     const uint64_t trash = cli_number(vs_json_get(l->status, "trash"), "bytes");
     struct statfs_store stores[NODES_MAX];
-    bool is_in_place = false;
+    bool is_in_place = false, frees_full_node = false;
     struct vs_form form;
     unsigned used = 0;
-    uint64_t later;
+    uint64_t later, unnarrowed;
 
     for (const struct vs_json *n = first_node(l); n != NULL && used < NODES_MAX;
          n = vs_json_next(n)) {
@@ -144,11 +165,15 @@ uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *poo
             if (pools[i] == pool) {
                 s->free_bytes += freed[i];
                 is_in_place = true;
+                frees_full_node |= node_is_full(n);
             }
     }
     if (!is_in_place || vs_form_from_text(cli_text(l->status, "new_files_stored_as"), &form) < 0)
         return now;
-    later = statfs_room(stores, used, &form.red) + trash;
+    /* A full node narrows the scheme of new files only until the move has freed space on it. */
+    unnarrowed = frees_full_node ? unnarrowed_room(l, stores, used) : 0;
+    later = statfs_room(stores, used, &form.red);
+    later = (unnarrowed > later ? unnarrowed : later) + trash;
     return later > now ? later : now;
 }
 

@@ -66,7 +66,7 @@ power_cycle() {
 }
 
 left_only_the_playing_video() {
-    equal "files that were left" "$(sed -n 's|^/mnt/[a-z0-9]*/\(.*: left: \)|\1|p' output)" \
+    equal "files that were left, in: $(tail output)" "$(sed -n 's|^/mnt/[a-z0-9]*/\(.*: left: \)|\1|p' output)" \
         "$PLAYING: left: it was copied, but is in use"
 }
 
