@@ -67,6 +67,7 @@ boot() {
     echo "$1" >"$WORK/boot"
     : >"$WORK/output"
     # Emulated AVX is slower than SSE. With two emulated processors, Linux 6.12 can panic while it boots.
+    # QEMU 7.2 can store a wrong result of `setg` if the store causes a page fault. A salvage may then call its last node removed.
     # The clock goes on from where the first boot has set it.
     timeout $BOOT_S qemu-system-x86_64 -accel tcg -cpu max,-avx,-avx2 -smp 1 -m 3072 -nodefaults -nic none -display none \
         -serial "file:$CASE_DIR/console" -no-reboot -rtc "base=$(date -d "tomorrow $((2 * $1 - 1)):00" +%FT%T)" \
