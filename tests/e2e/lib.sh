@@ -479,6 +479,14 @@ node_is() {
     [ "$(node_state "$1")" = "$2" ]
 }
 
+# store_versions_are VERSION: both copies in store.id, on every node.
+store_versions_are() {
+    local file
+    for file in "$DATA"/nodes/*/store.id; do
+        [ "$(od -An -tu2 -j4 -N2 "$file" | xargs) $(od -An -tu2 -j4100 -N2 "$file" | xargs)" = "$1 $1" ] || return 1
+    done
+}
+
 # ---- checks --------------------------------------------------------------------------------------
 
 # same A B: both exist and have the same bytes.

@@ -24,7 +24,9 @@ set_disk_type() {
 }
 
 move_nodes_to_disks() { # [btrfs]
-    local node dir
+    local node dir options=loop,noatime
+    # Otherwise ext4 reads its bitmaps at a random time after the mount.
+    [ "${1:-}" = btrfs ] || options+=,no_prefetch_block_bitmaps
     mkdir "$DISKS"
     for node in "${NODES[@]}"; do
         dir=$DATA/nodes/$node
@@ -36,7 +38,7 @@ move_nodes_to_disks() { # [btrfs]
         fi
         : >"$DISKS/$node.file"
         python3 "$ROOT/tests/e2e/sleepy_disk.py" "$DISKS/$node" "$DISKS/$node.file"
-        mount -t "${1:-ext4}" -o loop,noatime "$DISKS/$node.file" "$dir"
+        mount -t "${1:-ext4}" -o "$options" "$DISKS/$node.file" "$dir"
         umount -l "$DISKS/$node.file"
         rm -df "$dir/lost+found"
         COUNTERS[$node]=/sys/block/$(basename "$(findmnt -no SOURCE "$dir")")/stat
@@ -88,8 +90,9 @@ log_is_written() {
     status_is .metadata_copy_lag_ms 0
 }
 
+# The first scrub of a node begins up to 10 s after it has got its first fragment.
 disks_are_scrubbed() {
-    status_is 'all(.nodes[]; .verified_s > 0) | tostring' true
+    status_is 'all(.nodes[]; .verified_s > 0 or .fragments == 0) | tostring' true
 }
 
 disks_are_idle() {
@@ -196,10 +199,14 @@ watch_nodes() {
 
 # $MNT/video is in no cache. Sets $DATA_DISK to the image of a disk with data fragments.
 check_spin_up() {
+    # A new library uses each node once for these two, which would wake its disk.
+    await "$PATIENCE_S" store_versions_are 3
+    await "$PATIENCE_S" disks_are_scrubbed
     fall_asleep 6
     cmp "$WORK/video" "$MNT/video" &
     watch_nodes $!
     await "$PATIENCE_S" log_is_written
+    grep -r --include '*.waking' --include '*.woken' ' for ' "$DISKS" # shown if the case fails
     equal "disks that spun up side by side for a read" "$most_waking" 3
     equal "disks that still sleep" "$(disks_that_are asleep)" 4
     DATA_DISK=$(find "$DISKS" -name '*.woken' -print -quit)

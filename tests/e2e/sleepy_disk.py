@@ -4,9 +4,9 @@
     sleepy_disk.py IMAGE FILE
 
 Mounts IMAGE on FILE, and serves it in the background until it is unmounted. If IMAGE.asleep exists, the next read,
-write or flush renames it to IMAGE.waking, waits for the number of seconds in it, and renames it to IMAGE.woken. No
-request is answered while IMAGE.hung exists, and all I/O fails while IMAGE.dead exists. The protocol is that of
-linux/fuse.h."""
+write or flush renames it to IMAGE.waking, waits for the number of seconds in it, and renames it to IMAGE.woken. That
+file then describes the request. No request is answered while IMAGE.hung exists, and all I/O fails while IMAGE.dead
+exists. The protocol is that of linux/fuse.h."""
 
 import contextlib
 import ctypes
@@ -21,11 +21,20 @@ WITHOUT_REPLY = (2, 36, 42)  # FORGET, INTERRUPT, BATCH_FORGET
 DIRECT_IO, BIG_WRITES, WRITE_MAX = 1, 1 << 5, 128 << 10
 
 
-def wait_for_platters(image):
+def describe(op, body):
+    if op == FSYNC:
+        return "a flush"
+    _, offset, size = struct.unpack_from("<2QI", body)
+    return f"a {'read' if op == READ else 'write'} of {size} bytes at {offset}"
+
+
+def wait_for_platters(image, op, body):
     with contextlib.suppress(FileNotFoundError):
         os.rename(image + ".asleep", image + ".waking")
-        with open(image + ".waking", encoding="ascii") as seconds:
-            time.sleep(float(seconds.read()))
+        with open(image + ".waking", "r+", encoding="ascii") as state:
+            seconds = float(state.read())
+            print(f"s from {time.time():.3f}, for {describe(op, body)}", file=state)
+        time.sleep(seconds)
         os.rename(image + ".waking", image + ".woken")
     while os.path.exists(image + ".hung"):
         time.sleep(0.05)
@@ -34,7 +43,7 @@ def wait_for_platters(image):
 def answer(image, fd, op, body):
     """Return the body of the reply, or None for a request that is not supported."""
     if op in (READ, WRITE, FSYNC):
-        wait_for_platters(image)
+        wait_for_platters(image, op, body)
     if op == INIT:
         return struct.pack("<4I2HI", 7, 22, 0, BIG_WRITES, 0, 0, WRITE_MAX)
     if op == GETATTR:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The disks of a mount may sleep: browsing wakes none, a rename only the home nodes, and a playback three. A spin-up is no
 # failure, a reader does not wait for a hung disk, and salvage needs only three of the home nodes.
-# alone: on a busy machine, a fourth disk can wake during the read
+# alone: sfdisk in other cases calls sync(2), which sends a flush to every disk of the machine
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../sleeping_lib.sh"
 at_exit() { release_disks; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The disks of vstack-node processes may sleep, as in sleeping_disks.sh. A node that does not respond is not mistaken for
 # one whose disk spins up.
-# alone: a node gets time for a spin-up only if its health report arrives within 0.25 s
+# alone: sfdisk in other cases calls sync(2), which sends a flush to every disk of the machine
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../sleeping_lib.sh"
 eval "cluster_$(declare -f at_exit)"
