@@ -450,7 +450,8 @@ static bool is_log_record(const struct healing *h)
 }
 
 /* No redundancy rule applies to a log record. It belongs to no file, so nothing would ever convert
- * it back. */
+ * it back. If all nodes are buckets that are being drained, there is no usual form, and the record
+ * keeps its own. */
 static const struct vs_form *want_limit(const struct healing *h, const struct vs_form *want,
                                         struct vs_form *usual)
 {
@@ -462,7 +463,9 @@ static const struct vs_form *want_limit(const struct healing *h, const struct vs
     *usual = (struct vs_form){ .red = redundancy_usual(&domains) };
     if (vs_redundancy_same(&want->red, &usual->red) && want->place != VS_PLACE_BUCKET)
         return want;
-    return is_log_record(h) ? usual : want;
+    if (!is_log_record(h))
+        return want;
+    return usual->red.kind != VS_RED_NONE ? usual : NULL;
 }
 
 int heal_chunk(const struct heal_env *env, const struct vs_id *id, uint64_t ino, bool is_suspect,

@@ -2,6 +2,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "meta/inventory/step.h"
+#include "meta/model/tail_record.h"
 #include "meta/repair/heal_chunk.h"
 #include "tests/support/collect_rig.h"
 #include "tests/support/store_mem.h"
@@ -296,6 +297,32 @@ static void too_few_fragments_are_reported_and_left_alone(void **state)
     assert_true(crig_has_frag(r->f, 5, &id, 4, 1));
 }
 
+/* The conversion was queued while a bucket still counted as a failure domain. */
+static void a_log_record_keeps_its_form_if_all_buckets_are_drained(void **state)
+{
+    struct heal_rig *r = *state;
+    const struct ns_entry open = { .kind = NS_E_SESSION_OPEN, .count = 1, .mount = NS_MOUNT_TAIL };
+    const struct vs_redundancy one_copy = { VS_RED_REPLICATE, 1, 0 };
+    const struct vs_form two_copies = { .red = { VS_RED_REPLICATE, 1, 1 } };
+    struct ns_answer log;
+    struct vs_id id;
+
+    assert_int_equal(crig_change(r->f, &open, &log), 0);
+    r->f->session = log.session;
+    r->f->next_seq = log.first;
+    id = crig_write_chunk(r->f, one_copy, 1, CHUNK_BYTES, 1);
+    for (unsigned i = 0; i < r->f->set.count; i++) {
+        atomic_store(&r->f->set.entries[i].place, VS_PLACE_BUCKET);
+        atomic_store(&r->f->set.entries[i].takes, STORE_TAKES_NOTHING);
+    }
+    heal_stores_look(&r->now, &r->f->set, AFTER_NS, r->time_ns);
+
+    assert_int_equal(heal_chunk(&r->env, &id, 0, false, &two_copies, NULL, &r->result), 0);
+    assert_int_equal(r->result.verdict, HEAL_WAIT);
+    assert_int_equal(crig_place(r->f, &id).red.m, 0);
+    assert_true(crig_is_whole(r->f, &id));
+}
+
 #define HEAL_TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -313,6 +340,7 @@ int main(void)
         HEAL_TEST(whole_copies_go_to_the_nodes_that_serve_reads_best),
         HEAL_TEST(a_deleted_chunk_is_not_brought_back),
         HEAL_TEST(too_few_fragments_are_reported_and_left_alone),
+        HEAL_TEST(a_log_record_keeps_its_form_if_all_buckets_are_drained),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
