@@ -356,7 +356,8 @@ static bool call_has_slot(struct http_rig *f, const struct http_call *c)
     return has_slot;
 }
 
-/* Let so many exchanges time out that the host counts as silent. */
+/* Let so many exchanges time out that the host counts as silent. Each stays in the host's queue
+ * until its callback has returned, which may be after this function. */
 static void make_silent(struct http_rig *f)
 {
     for (unsigned i = 0; i < HTTP_SILENT_TIMEOUTS; i++) {
@@ -380,7 +381,7 @@ static void a_silent_host_gets_one_connection_per_interval(void **state)
     struct http_call *c[COUNT];
     int64_t began_ns, intervals;
 
-    http_rig_serve_with(f, answer_unless_hang, NULL, COUNT, COUNT + 1);
+    http_rig_serve_with(f, answer_unless_hang, NULL, COUNT, HTTP_SILENT_TIMEOUTS + COUNT);
     make_silent(f);
     began_ns = vs_now_ns(&vs_clock_system);
     for (unsigned i = 0; i < COUNT; i++) {
@@ -404,7 +405,7 @@ static void one_answer_of_a_silent_host_releases_the_waiting_requests(void **sta
     struct http_rig *f = *state;
     struct http_call *probe = http_call_new(), *c[COUNT];
 
-    http_rig_serve_with(f, answer_unless_hang, NULL, 4, COUNT + 2);
+    http_rig_serve_with(f, answer_unless_hang, NULL, 4, HTTP_SILENT_TIMEOUTS + 1 + COUNT);
     make_silent(f);
     probe->r.path = "/hang";
     http_client_submit(f->host, &probe->r);
