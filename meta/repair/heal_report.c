@@ -113,18 +113,38 @@ void heal_report_update(struct heal *h)
         r->waiting = r->blocked + r->planned;
 }
 
+/* The count takes a node that has not responded yet for down, and only the end of a step updates
+ * it, which may wait for a node that hangs. Meanwhile it would report a false loss. */
+static void withhold_outdated_count(struct repair_report *r, unsigned up, bool has_unheard)
+{
+    const bool have_nodes_returned = up > r->tolerates.of_nodes;
+
+    if (!r->tolerates.is_known || (!has_unheard && !have_nodes_returned))
+        return;
+    r->tolerates = (struct tolerance){ .is_known = false };
+    r->lost = 0;
+    r->is_counting = true;
+}
+
 void heal_get_report(struct heal *h, struct repair_report *ret)
 {
     uint64_t corrupt = 0;
+    unsigned up = 0;
+    bool has_unheard = false;
 
     for (unsigned i = 0; i < h->config.stores->count; i++) {
         struct store_health health;
 
         store_set_health(h->config.stores, i, &health);
         corrupt += health.corrupt_records;
+        if (store_set_is_removed(h->config.stores, i))
+            continue;
+        up += health.state != STORE_DOWN;
+        has_unheard = has_unheard || health.is_unheard;
     }
     VS_LOCK_SCOPE(&h->lock);
     *ret = h->report;
+    withhold_outdated_count(ret, up, has_unheard);
     if (h->files.settings_read_ns > 0)
         ret->settings_age_ms =
             1 +

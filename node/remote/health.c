@@ -194,6 +194,7 @@ void store_http_health_start(struct store_http *s)
     VS_LOCK_SCOPE(&s->lock);
 
     health_down(s, "has not responded yet", &s->health);
+    s->health.is_unheard = true;
     s->timer.fn = poll_timer;
     s->polling = true;
     poll_send_locked(s);

@@ -40,6 +40,8 @@ struct store_health {
     enum store_state state;
     enum vs_place place; /* VS_PLACE_ANY: not known */
     char why[256];       /* reason as a sentence; "" when the store is up and not failing */
+    /* It is down only because its first health request has not ended yet. */
+    bool is_unheard;
     /* It responds, but some requests fail, such as reads of archived objects. `why` has the error
      * code of the server. This ends when such a request succeeds. */
     bool is_failing;
