@@ -11,6 +11,7 @@
 #include "common/os/dir.h"
 #include "common/os/free_space.h"
 #include "common/os/sd_notify.h"
+#include "common/os/thread.h"
 #include "meta/daemon/addresses.h"
 #include "meta/replica/join.h"
 #include "meta/replica/rejoin.h"
@@ -241,6 +242,40 @@ static void extend_start_timeout(void *arg, const char *step)
         (void)vs_sd_notify("EXTEND_TIMEOUT_USEC=86400000000"); /* one day */
 }
 
+struct join_call {
+    int (*how)(const struct meta_join_config *config);
+    const struct meta_join_config *config;
+    int result;
+};
+
+static void *join_run(void *arg)
+{
+    struct join_call *call = arg;
+
+    call->result = call->how(call->config);
+    return NULL;
+}
+
+/* A join may take long, so a signal ends the process at once. The next start continues. The join
+ * has its own thread, with all signals blocked, because RocksDB's threads inherit its signal mask
+ * and outlive it: they would later take a SIGTERM that must stop the replica cleanly. */
+static int join_interruptibly(struct join_call *call)
+{
+    sigset_t ends, before;
+    pthread_t thread;
+    const int r = vs_thread_start(&thread, join_run, call);
+
+    if (r < 0)
+        return r;
+    sigemptyset(&ends);
+    sigaddset(&ends, SIGTERM);
+    sigaddset(&ends, SIGINT);
+    pthread_sigmask(SIG_UNBLOCK, &ends, &before);
+    pthread_join(thread, NULL);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return call->result;
+}
+
 /* Do what must be done before the directory is opened: replace a lost replica (meta_join), or copy
  * the state of an epoch that was opened without this replica (meta_rejoin). */
 static int join(struct meta_server *m, const struct meta_options *o,
@@ -257,8 +292,6 @@ static int join(struct meta_server *m, const struct meta_options *o,
                                        .clock = &vs_clock_system,
                                        .step = extend_start_timeout,
                                        .is_stopping = &go_on };
-    sigset_t ends, before;
-    int r;
 
     if (vs_id_from_text(o->cluster, &config.cluster) < 0)
         return -EINVAL;
@@ -266,14 +299,7 @@ static int join(struct meta_server *m, const struct meta_options *o,
         config.peer[i].pid = o->peer[i].id;
         snprintf(config.peer[i].url, sizeof(config.peer[i].url), "%s", o->peer[i].url);
     }
-    /* This may take long, so a signal ends it at once. The next start continues. */
-    sigemptyset(&ends);
-    sigaddset(&ends, SIGTERM);
-    sigaddset(&ends, SIGINT);
-    pthread_sigmask(SIG_UNBLOCK, &ends, &before);
-    r = how(&config);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
-    return r;
+    return join_interruptibly(&(struct join_call){ .how = how, .config = &config });
 }
 
 static void why_join(int err, const struct meta_options *o, char *why)
