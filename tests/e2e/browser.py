@@ -104,8 +104,9 @@ class Browser:
             if got:
                 return got
             if time.monotonic() > end:
+                text = self.run("return document.body?.innerText.slice(0, 4000)")
                 raise BrowserError(f"after {limit} s still {got!r}: {script}; "
-                                   f"console: {self.console()}")
+                                   f"console: {self.console()}; page: {text!r}")
             time.sleep(0.02)
 
     def element(self, selector):

@@ -56,6 +56,17 @@ def consensus(b):
     check("agreement", "", is_agreed)
 
 
+def list_after_failure(b):
+    """The files are listed although the first request fails, as it does without a majority."""
+    b.cdp("Network.enable")
+    b.cdp("Network.setBlockedURLs", urls=["*/videos?*"])
+    b.open(REPLICA + "/")
+    b.wait("return performance.getEntriesByType('resource').some((r) => r.name.includes('/videos?'))")
+    check("blocked list", "", b.run("return document.querySelector('#films').hidden"))
+    b.cdp("Network.setBlockedURLs", urls=[])
+    b.wait("return document.querySelectorAll('#names li').length === 2 && document.querySelector('#trouble').hidden")
+
+
 with Browser(1280, 800) as browser:
     overview(browser)
     check_readable(browser, "replica")
@@ -76,3 +87,4 @@ with Browser(1280, 800) as browser:
     consensus(browser)
     check_readable(browser, "consensus on a phone")
     check("the console has errors", browser.console(), not browser.console())
+    list_after_failure(browser)

@@ -98,6 +98,8 @@ async function showFiles(offset) {
     more.onclick = () => showFiles(page.next_offset);
   } catch (error) {
     showTrouble(error);
+    if (offset === 0) setTimeout(showFiles, PAUSE_MS, 0);
+    else more.hidden = false;
   }
 }
 
