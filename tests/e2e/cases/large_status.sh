@@ -16,7 +16,9 @@ vs_umount
 # The fragments have no payload, so nothing may be read, scrubbed or repaired.
 start() { vs_mount_foreground --scrub-rate 0 --repair-after 1000000; }
 holds() { [ "$(vs_status "$1")" = true ]; }
-surveys() { grep -c 'chunks were checked' "$CASE_DIR/vstackfs.err" || true; }
+SURVEYED='chunks were checked'
+surveys() { grep -c "$SURVEYED" "$CASE_DIR/vstackfs.err" || true; }
+grep -qF "$SURVEYED" "$VSTACKFS" || fail "a survey no longer logs '$SURVEYED', so none would be counted"
 
 start
 await "$PATIENCE_S" holds ".chunks >= $CHUNKS and .chunks_degraded == 0 and .space.bytes >= .logical_bytes"
