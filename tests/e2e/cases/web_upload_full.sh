@@ -8,9 +8,15 @@ vs_mount --web 127.0.0.1:0
 upload=$(sed -n 's/.*the web page is at //p' "$CASE_DIR/vstackfs.out")upload/00000000000000aa
 film=$WORK/film.ts
 make_bytes "$film" $((20 * MIB))
-piece() { # piece OFFSET FILTER
+# The server is busy while it closes the file of an idle upload, and asks the client to send the piece again.
+piece_is_answered() {
     dd if="$film" bs=1M iflag=skip_bytes skip="$1" count=5 status=none | # a full disk may have taken a part of a piece
-        curl -sS --noproxy '*' --data-binary @- "$upload?offset=$1" | jq -r "$2"
+        curl -sS --noproxy '*' --data-binary @- "$upload?offset=$1" >"$WORK/answer"
+    [ "$(jq -r .code "$WORK/answer")" != busy ]
+}
+piece() { # piece OFFSET FILTER
+    await "$PATIENCE_S" piece_is_answered "$1"
+    jq -r "$2" "$WORK/answer"
 }
 curl -sS --noproxy '*' -d '' "${upload%/*}?path=film.ts&size=$((20 * MIB))&id=${upload##*/}" | jq -e '.offset == 0'
 equal "the first piece" "$(piece 0 .offset)" $((5 * MIB))
