@@ -270,5 +270,8 @@ unsigned data_cluster_wait(struct vsfs *fs)
         if (late)
             nanosleep(&(struct timespec){ .tv_nsec = WAIT_STEP_NS }, NULL);
     } while (late && vs_now_ns(&vs_clock_system) < deadline_ns);
+    /* At boot, the nodes may have begun to listen since they were asked. */
+    if (store_set_readable_count(&fs->stores) == 0)
+        store_set_refresh(&fs->stores, vs_timeout_ms(start_ms()) * VS_NS_PER_MS);
     return store_set_readable_count(&fs->stores);
 }
