@@ -19,6 +19,9 @@ struct meta_fail {
     bool hold;
     struct vs_list held; /* meta_req.link */
     unsigned requests, registers;
+    void (*interleaved)(void *);
+    void *interleaved_arg;
+    unsigned until_interleaved; /* requests */
 };
 
 static void answer(struct vs_job *job)
@@ -45,10 +48,27 @@ static void refuse_registers(struct meta_fail *f, struct meta_req *r)
     refuse(f, r, f->register_status);
 }
 
+static void run_interleaved_if_due(struct meta_fail *f)
+{
+    void (*fn)(void *) = NULL;
+    void *arg;
+
+    pthread_mutex_lock(&f->lock);
+    if (f->interleaved != NULL && f->until_interleaved-- == 0) {
+        fn = f->interleaved;
+        f->interleaved = NULL;
+    }
+    arg = f->interleaved_arg;
+    pthread_mutex_unlock(&f->lock);
+    if (fn != NULL)
+        fn(arg);
+}
+
 static void fail_submit(struct meta_client *c, struct meta_req *r)
 {
     struct meta_fail *f = vs_container_of(c, struct meta_fail, client);
 
+    run_interleaved_if_due(f);
     pthread_mutex_lock(&f->lock);
     if (r->op == META_REG_CREATE) {
         f->requests++;
@@ -111,6 +131,16 @@ void meta_fail_registers(struct meta_client *c, uint32_t one, int status)
 
     f->one = one;
     f->register_status = status;
+}
+
+void meta_fail_interleave(struct meta_client *c, unsigned skipped, void (*fn)(void *), void *arg)
+{
+    struct meta_fail *f = vs_container_of(c, struct meta_fail, client);
+    VS_LOCK_SCOPE(&f->lock);
+
+    f->interleaved = fn;
+    f->interleaved_arg = arg;
+    f->until_interleaved = skipped;
 }
 
 void meta_fail_hold_registers(struct meta_client *c, bool hold)

@@ -1,7 +1,7 @@
 /* card: keeps the files of a card in the inbox until it is idle, and publishes them together.
  *
  * Happy path: the files are compared with the library folders NAME, "NAME (2)" and so on, and
- * fs/mount/inbox/card_rules.h chooses one. Each file is moved to a directory of that name in the
+ * fs/mount/inbox/card_folder.h chooses one. Each file is moved to a directory of that name in the
  * inbox, and published from there. The card's own directories stay, because a copy that has only
  * paused still needs them. Nothing is deleted here: only PUBLISH drops a duplicate.
  *
@@ -15,53 +15,17 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/inbox/card_folder.h"
 #include "fs/mount/inbox/card_rules.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
-#include "meta/client/tree_walk.h"
-#include "meta/model/name.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 
-#define NUMBER_XATTR "user.vstack.card_number"
-#define NUMBER_BYTES 16
-#define ENTRIES_MAX  (1u << 18) /* Further files follow as the rest of the card. */
-#define TRIES_MAX    16         /* Each retry means that another mount has moved a file. */
-#define LOCK_WAIT_S  2
-
-/* A file or directory of a card. */
-struct card_entry {
-    struct inbox_name at;
-    struct ns_attr attr;
-    size_t parent; /* index of its directory */
-    /* of a directory: its counterpart in the folder that was compared last, or 0 */
-    uint64_t library_dir;
-    uint64_t source_dir;    /* of a directory: where in the inbox its files are published from */
-    struct inbox_look look; /* of a file: the result of the last comparison */
-};
-
-struct card {
-    struct vsfs *fs;
-    struct inbox_dir top;
-    const struct inbox_settle *urgent; /* the file that cannot wait, or NULL */
-    int64_t next_card_ns;  /* files that changed from this time of day on are left; 0: none are */
-    struct vs_buf entries; /* struct card_entry: `top` first, a directory before its names */
-    size_t listed;         /* index of the directory that is being read */
-    struct ns_attr newest; /* the file that has changed last; all zero if there is none */
-    bool has_writers, has_interrupted;
-};
-
-static struct card_entry *card_entry(const struct card *c, size_t n)
-{
-    return (struct card_entry *)(void *)c->entries.data + n;
-}
-
-static size_t card_entry_count(const struct card *c)
-{
-    return c->entries.len / sizeof(struct card_entry);
-}
+#define ENTRIES_MAX (1u << 18) /* Further files follow as the rest of the card. */
+#define TRIES_MAX   16         /* Each retry means that another mount has moved a file. */
+#define LOCK_WAIT_S 2
 
 struct inbox_dir *inbox_card_find(struct inbox *b, uint64_t dir)
 {
@@ -208,144 +172,6 @@ static int card_has_waiting_file(const struct card *c)
     return 0;
 }
 
-/* ---- choosing its folder ---- */
-
-/* Return the stored number of a directory, 0 if it has none, or an error. */
-static int number_load(struct vsfs *fs, uint64_t dir)
-{
-    struct meta_req q = {
-        .op = META_GETXATTR, .ino = dir, .name = NUMBER_XATTR, .name_len = strlen(NUMBER_XATTR)
-    };
-    const int r = meta_call(fs->meta, &q);
-    char text[NUMBER_BYTES] = "";
-    unsigned long number;
-
-    if (r == 0 && q.bytes.len > 0 && q.bytes.len < sizeof(text))
-        memcpy(text, q.bytes.data, q.bytes.len);
-    vs_buf_close(&q.bytes);
-    if (r < 0 && r != -ENODATA)
-        return r;
-    number = strtoul(text, NULL, 10);
-    return number <= NS_NAME_NUMBER_MAX ? (int)number : 0;
-}
-
-static int number_store(struct vsfs *fs, uint64_t dir, unsigned number)
-{
-    char text[NUMBER_BYTES];
-    struct ns_entry e = { .kind = NS_E_SETXATTR,
-                          .ino = dir,
-                          .name = NUMBER_XATTR,
-                          .name_len = strlen(NUMBER_XATTR),
-                          .value = text };
-
-    e.value_len = (size_t)snprintf(text, sizeof(text), "%u", number);
-    return vsfs_change(fs, &e, NULL);
-}
-
-/* Find the library directory that gets the card's folder; 0 if it does not exist. Like PUBLISH this
- * follows the path, because the user may have renamed the counterpart since the last card. */
-static int card_find_parent(const struct card *c, uint64_t *ret)
-{
-    struct ns_attr dir = { .ino = NS_INO_ROOT };
-    char path[INBOX_PATH_MAX];
-    const char *slash;
-    int r = 0;
-
-    inbox_path(c->fs->inbox, c->top.at, path);
-    for (const char *name = path; r == 0 && (slash = strchr(name, '/')) != NULL; name = slash + 1) {
-        const struct inbox_name at = inbox_name(dir.ino, name, (size_t)(slash - name));
-        unsigned number = 1;
-
-        do
-            r = inbox_stat(c->fs, inbox_name_numbered(at, number), &dir);
-        while (r == 0 && !S_ISDIR(dir.mode) && ++number <= NS_NAME_NUMBER_MAX);
-    }
-    *ret = dir.ino;
-    return r == -ENOENT ? 0 : r;
-}
-
-static bool is_compared(uint32_t mode, const char *name, size_t len)
-{
-    return !S_ISDIR(mode) && file_kind_of(name, len) != FILE_KIND_DESKTOP;
-}
-
-static int count_folder_file(void *arg, struct tree_walk_entry *entry)
-{
-    const struct ns_dirent *e = entry->dirent;
-    struct card_comparison *comparison = arg;
-
-    comparison->folder_files += is_compared(e->attr.mode, e->name, e->name_len);
-    return 0;
-}
-
-/* Compare an entry with the library file or directory at `place`, and count it. */
-static int entry_compare(struct vsfs *fs, struct card_entry *e, struct inbox_name place,
-                         struct card_comparison *sum)
-{
-    const bool counts = is_compared(e->attr.mode, e->at.text, e->at.len);
-    struct ns_attr there;
-    int r = inbox_stat(fs, place, &there);
-
-    e->look = (struct inbox_look){ .version = e->attr.version };
-    e->library_dir = there.ino;
-    sum->card_files += counts;
-    if (r < 0)
-        return r == -ENOENT ? 0 : r;
-    sum->has_conflict = S_ISDIR(e->attr.mode) != S_ISDIR(there.mode);
-    if (sum->has_conflict || !counts)
-        return 0;
-    r = inbox_look_at_pair(fs, &e->attr, &there, &e->look);
-    sum->has_conflict = r == 0;
-    sum->common_files += r == 1;
-    sum->completes_file |= e->look.part != 0;
-    return r < 0 ? r : 0;
-}
-
-/* Return how the card fits this folder of the library, as enum card_fit, or an error. */
-static int card_compare(struct card *c, struct inbox_name folder, bool is_previous)
-{
-    struct card_comparison sum = { .is_previous = is_previous };
-    const struct tree_walk walk = { .meta = c->fs->meta, .visit = count_folder_file, .arg = &sum };
-    struct card_entry *top = card_entry(c, 0);
-    int r = entry_compare(c->fs, top, folder, &sum);
-
-    for (size_t n = 1; r == 0 && !sum.has_conflict && n < card_entry_count(c); n++) {
-        struct card_entry *e = card_entry(c, n);
-        const uint64_t dir = card_entry(c, e->parent)->library_dir;
-
-        r = entry_compare(c->fs, e, inbox_name(dir, e->at.text, e->at.len), &sum);
-    }
-    if (r == 0 && !sum.has_conflict && top->library_dir != 0)
-        r = tree_walk_run(&walk, top->library_dir);
-    return r < 0 ? r : (int)card_fit_of(&sum);
-}
-
-/* Find the best folder, and leave the entries compared with it. Returns its enum card_fit. -EEXIST:
- * there is none. */
-static int card_choose(struct card *c, unsigned *ret_number)
-{
-    const int last = c->fs->opt.taken == NS_TAKEN_REFUSE ? 1 : NS_NAME_NUMBER_MAX;
-    const int previous = number_load(c->fs, c->top.ino);
-    struct inbox_name folder = c->top.at;
-    int best_fit = CARD_FIT_NONE, best = 0;
-    int r = previous < 0 ? previous : card_find_parent(c, &folder.dir);
-
-    for (int n = 1; r >= 0 && n <= last; n++) {
-        r = card_compare(c, inbox_name_numbered(folder, (unsigned)n), n == previous);
-        if (r > best_fit) {
-            best_fit = r;
-            best = n;
-        }
-        if (card_entry(c, 0)->library_dir == 0 && n >= previous)
-            break;
-    }
-    if (r < 0 || best == 0)
-        return r < 0 ? r : -EEXIST;
-    *ret_number = (unsigned)best;
-    r = card_compare(c, inbox_name_numbered(folder, *ret_number), best == previous);
-    return r == CARD_FIT_NONE ? -ESTALE : r;
-}
-
 /* ---- publishing it ---- */
 
 /* Make a directory like `e` in the inbox. The journal makes its counterpart in the library. */
@@ -389,7 +215,7 @@ static int card_make_sources(struct card *c, unsigned number)
     }
     /* A file that a crash leaves in "NAME (2)" is the rest of the card of that very name. */
     if (r == 0 && number > 1)
-        r = number_store(c->fs, card_entry(c, 0)->source_dir, 1);
+        r = card_number_store(c->fs, card_entry(c, 0)->source_dir, 1);
     return r;
 }
 
@@ -438,7 +264,7 @@ static int card_publish(struct card *c, unsigned number)
     const struct inbox_name source = inbox_name_numbered(c->top.at, number);
     struct ns_attr attr;
     const bool makes_source = inbox_stat(c->fs, source, &attr) == -ENOENT;
-    int r = number_store(c->fs, c->top.ino, number);
+    int r = card_number_store(c->fs, c->top.ino, number);
 
     if (r == 0)
         r = card_make_sources(c, number);

@@ -1,11 +1,13 @@
 /* Rules of fs/mount/inbox/card.c and card_rules.c: a card is published as one unit. */
 #include "fs/mount/inbox/card_rules.h"
+#include "fs/mount/write/orphan.h"
 #include "tests/support/meta_fail.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <sys/stat.h>
 
 #include <cmocka.h>
 
@@ -220,6 +222,118 @@ static void a_publish_that_fails_halfway_is_finished_in_the_same_folder(void **s
     check_card(r, "AVCHD (2)", "two", 3);
 }
 
+/* Another mount, which publishes one file of the waiting card into "AVCHD (2)". */
+struct rival {
+    struct names_rig *r;
+    uint64_t card, files; /* the inbox directories AVCHD and AVCHD/BDMV */
+    const char *name;
+    bool has_run;
+};
+
+static uint64_t rival_mkdir(struct vsfs *fs, uint64_t parent, const char *name)
+{
+    struct names_caller owner;
+    struct ns_attr attr;
+
+    (void)inbox_stat(fs, inbox_name(INBOX, "AVCHD", strlen("AVCHD")), &attr);
+    owner = (struct names_caller){ .uid = attr.uid, .gid = attr.gid };
+    (void)names_make(fs, &owner, parent, name, strlen(name), S_IFDIR | 0755, 0, NULL, &attr);
+    (void)inbox_stat(fs, inbox_name(parent, name, strlen(name)), &attr);
+    return attr.ino;
+}
+
+/* The steps of card_publish(). Each may fail, because the mount under test was faster. */
+static void rival_publish(void *arg)
+{
+    struct rival *v = arg;
+    struct vsfs *fs = v->r->fs;
+    const size_t len = strlen(v->name);
+    struct ns_entry number = { .kind = NS_E_SETXATTR,
+                               .ino = v->card,
+                               .name = "user.vstack.card_number",
+                               .name_len = strlen("user.vstack.card_number"),
+                               .value = "2",
+                               .value_len = 1 };
+    struct ns_entry move = { .kind = NS_E_RENAME,
+                             .parent = v->files,
+                             .name = v->name,
+                             .name_len = len,
+                             .new_name = v->name,
+                             .new_name_len = len };
+    struct ns_entry publish = {
+        .kind = NS_E_PUBLISH, .taken = NS_TAKEN_REPLACE, .name = v->name, .name_len = len
+    };
+    struct ns_answer answer;
+
+    v->has_run = true;
+    (void)vsfs_change(fs, &number, NULL);
+    move.new_parent = rival_mkdir(fs, rival_mkdir(fs, INBOX, "AVCHD (2)"), "BDMV");
+    publish.parent = move.new_parent;
+    if (vsfs_change(fs, &move, NULL) < 0 || vsfs_change(fs, &publish, &answer) < 0)
+        return;
+    orphan_lost_name(fs, &answer.replaced);
+    orphan_wait();
+}
+
+struct race {
+    const char *name;  /* the file that the other mount publishes */
+    bool by_command;   /* Otherwise the card has been idle. */
+    bool is_same_copy; /* The inbox directory still has the number of the interrupted copy. */
+};
+
+/* The waiting card completes an interrupted copy in "AVCHD (2)". Returns false if its publishing
+ * makes no more than `skipped` requests. */
+static bool check_rival_after(unsigned skipped, const struct race *race)
+{
+    struct names_rig rig, *r = &rig;
+    struct rival rival = { .r = r, .name = race->name };
+
+    names_rig_open(r);
+    r->fs->meta = meta_fail_new(r->fs->meta, r->fs->exec);
+    publish_card(r, "one");
+    put(r, "0.MTS", "tw");
+    pause_for(r, CARD_WAIT_S);
+    if (!race->is_same_copy)
+        publish_card(r, "one");
+    put_card(r, "two");
+    names_rig_settle(r);
+    rival.card = dir(r, INBOX, "AVCHD");
+    rival.files = dir(r, rival.card, "BDMV");
+    meta_fail_interleave(r->fs->meta, skipped, rival_publish, &rival);
+    if (race->by_command)
+        assert_int_equal(inbox_publish(r->fs, "AVCHD/BDMV/INDEX"), 0);
+    else
+        pause_for(r, CARD_WAIT_S);
+    meta_fail_interleave(r->fs->meta, 0, NULL, NULL);
+    for (unsigned n = 0; n < 2; n++)
+        pause_for(r, CARD_REST_WAIT_S);
+    assert_int_equal(names_rig_kind(r, ROOT, "AVCHD (3)"), NAMES_NONE);
+    check_card(r, "AVCHD", "one", 3);
+    check_card(r, "AVCHD (2)", "two", 3);
+    names_rig_close(r);
+    return rival.has_run;
+}
+
+static void two_mounts_that_publish_one_card_choose_one_folder(void **state)
+{
+    static const struct race races[] = {
+        { .name = "MOVIEOBJ" },
+        { .name = "MOVIEOBJ", .by_command = true },
+        { .name = "0.MTS" },
+        { .name = "0.MTS", .is_same_copy = true },
+        { .name = "0.MTS", .is_same_copy = true, .by_command = true },
+    };
+
+    (void)state;
+    for (size_t n = 0; n < sizeof(races) / sizeof(races[0]); n++) {
+        unsigned skipped = 0;
+
+        while (check_rival_after(skipped, &races[n]))
+            skipped++;
+        assert_true(skipped > 10);
+    }
+}
+
 static void a_refused_card_stays_whole(void **state)
 {
     struct names_rig *r = *state;
@@ -274,6 +388,7 @@ int main(void)
         NAMES_TEST(a_card_waits_for_a_cut_clip_until_it_is_published_by_command),
         NAMES_TEST(a_publish_that_fails_halfway_is_finished_in_the_same_folder),
         NAMES_TEST(a_card_that_is_moved_from_the_library_is_not_dropped),
+        cmocka_unit_test(two_mounts_that_publish_one_card_choose_one_folder),
         NAMES_TEST(a_refused_card_stays_whole),
         NAMES_TEST(a_card_that_is_renamed_is_published_file_by_file),
     };
