@@ -9,9 +9,11 @@ copy. In the end the library must have each card exactly once, whole and unmixed
 """
 import os
 import random
+import re
 import subprocess
 import sys
 import time
+import zlib
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -29,10 +31,18 @@ COPIES = ['cp -r "$0"/* "$1"', 'cp -a "$0"/* "$1"', 'rsync -aI "$0/" "$1"', 'tar
 # With HASTY=1 a card may follow while the previous one is in the inbox. Only the pause tells them apart then, so this
 # needs a machine on which no copy stalls for 2 s.
 HASTY_PAUSES_S = [3, 5, 6]
+# Copies to one path need a pause of over 2 s. Without it, duplicates may wait in the inbox for an hour.
+PAUSE_S = 2.5
+# tar unlinks a name that exists, and fails for that file if the waiting card is published between the two calls.
+TAR_WAS_OVERTAKEN = re.compile(r"(tar: [^\n]*: Cannot open: File exists\n)+tar: Exiting with failure status[^\n]*\n")
 
 
 def read_tree(top):
     return {str(path.relative_to(top)): path.read_bytes() for path in top.rglob("*") if path.is_file()}
+
+
+def summary(tree):
+    return {name: f"{len(content)}/{zlib.crc32(content):08x}" for name, content in sorted(tree.items())}
 
 
 class Round:
@@ -60,7 +70,13 @@ class Round:
             path.write_bytes(content)
         target = self.random.choice(self.mounts) / "inbox" / self.name
         target.mkdir(exist_ok=True)
-        subprocess.run(["sh", "-c", self.random.choice(COPIES), source, target], check=True)
+        command = ["sh", "-c", self.random.choice(COPIES), source, target]
+        result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
+        if step == "last" and TAR_WAS_OVERTAKEN.fullmatch(result.stderr):
+            print(f"{self.name}: copied again, as the manual says, after: {result.stderr}")
+            time.sleep(PAUSE_S)
+            result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
+        assert result.returncode == 0, f"{self.name}: {command[2]}: {result.stderr}"
 
     def begin(self):
         for step, card in enumerate(self.cards):
@@ -72,6 +88,7 @@ class Round:
         half = dict(self.random.sample(list(self.last.items()), 2))
         cut = self.clip.format(0)
         self.copy("half", {**half, cut: self.last[cut][:self.random.choice([100, 100000])]})
+        time.sleep(PAUSE_S)
 
     def finish(self):
         self.copy("last", self.last)
@@ -84,11 +101,24 @@ class Round:
     def wait_for(self, condition):
         deadline = time.monotonic() + HANG_S
         while not condition():
-            assert time.monotonic() < deadline, f"{self.name}: {[sorted(card) for card in self.library()]}"
+            assert time.monotonic() < deadline, self.describe()
             time.sleep(0.5)
 
+    def describe(self):
+        """Return the size and checksum of each file in the cards, the library and each mount's inbox, on one line."""
+        trees = {
+            "cards": [*self.cards, self.last],
+            "library": self.library(),
+            "inbox": [read_tree(mount / "inbox" / self.name) for mount in self.mounts],
+        }
+        parts = [f"{what}: {[summary(tree) for tree in some]}" for what, some in trees.items()]
+        return f"{self.name}: folders: {[top.name for top in self.folders()]}; {'; '.join(parts)}"
+
+    def folders(self):
+        return sorted((self.mounts[0] / self.name).glob(self.folder + "*"))
+
     def library(self):
-        return [read_tree(top) for top in sorted((self.mounts[0] / self.name).glob(self.folder + "*"))]
+        return [read_tree(top) for top in self.folders()]
 
     def is_right(self):
         found, expected = self.library(), [*self.cards, self.last]

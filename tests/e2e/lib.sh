@@ -135,7 +135,7 @@ at_exit() {
 # The cause of a failure is often long before the end of a log.
 keep_daemon_logs() {
     local kept=${CASE_LOGS:-$BUILD/logs/e2e}/${CASE_DIR##*/}.daemons log name
-    for log in "$CASE_DIR/vstackfs.err" "$DATA"/{vstackfs.log,log/*.log,mounts/*/vstackfs.log}; do
+    for log in "$CASE_DIR"/{vstackfs.err,*.data/vstackfs.log} "$DATA"/{vstackfs.log,log/*.log,mounts/*/vstackfs.log}; do
         [ -s "$log" ] || continue
         name=${log#"$CASE_DIR"}
         install -D -m 644 "$log" "$kept$name"
