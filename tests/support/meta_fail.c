@@ -67,8 +67,10 @@ static void run_interleaved_if_due(struct meta_fail *f)
 static void fail_submit(struct meta_client *c, struct meta_req *r)
 {
     struct meta_fail *f = vs_container_of(c, struct meta_fail, client);
+    const bool is_background = r->op == META_CHANGE && r->waiter == NULL;
 
-    run_interleaved_if_due(f);
+    if (!is_background)
+        run_interleaved_if_due(f);
     pthread_mutex_lock(&f->lock);
     if (r->op == META_REG_CREATE) {
         f->requests++;

@@ -17,7 +17,8 @@ void meta_fail_registers(struct meta_client *c, uint32_t one, int status);
 /* Hold META_REG_CREATE requests; false passes them on. */
 void meta_fail_hold_registers(struct meta_client *c, bool hold);
 /* Let `skipped` requests pass, and call `fn` once before the next one, on the thread that makes it.
- * This puts the change of another mount at an exact point. NULL cancels the call. */
+ * This puts the change of another mount at an exact point. Changes that nobody waits for are not
+ * counted. NULL cancels the call. */
 void meta_fail_interleave(struct meta_client *c, unsigned skipped, void (*fn)(void *), void *arg);
 /* META_REG_CREATE requests, and registers in them, so far. */
 unsigned meta_fail_requests(struct meta_client *c, unsigned *ret_registers);

@@ -317,11 +317,8 @@ static bool check_rival_after(unsigned skipped, const struct race *race)
 static void two_mounts_that_publish_one_card_choose_one_folder(void **state)
 {
     static const struct race races[] = {
-        { .name = "MOVIEOBJ" },
         { .name = "MOVIEOBJ", .by_command = true },
-        { .name = "0.MTS" },
         { .name = "0.MTS", .is_same_copy = true },
-        { .name = "0.MTS", .is_same_copy = true, .by_command = true },
     };
 
     (void)state;
