@@ -15,6 +15,7 @@
 #define ENTRY_FORMAT      1
 #define ENTRY_FORMAT_2    2 /* format of entries that have the fields of entry_group_2() */
 #define ENTRY_FORMAT_3    3 /* format of entries that have the fields of entry_group_3() */
+#define ENTRY_HAS_HOLDER  8 /* added to the format of an entry that ends with `lock_holder` */
 /* The first byte has the format in its lower four bits and the rules above them. */
 #define ENTRY_RULES_SHIFT 4
 
@@ -79,6 +80,7 @@ static uint32_t entry_groups(unsigned kind)
                        G_COUNT | G_IDS | G_RELEASED,
         [NS_E_FENCE] = G_KNOWN | G_FLAGS | G_VALUE | G_COUNT,
         [NS_E_RUN] = G_KNOWN | G_COUNT,
+        [NS_E_LOCK] = G_KNOWN | G_INO | G_VALUE,
     };
 
     return kind < sizeof(groups) / sizeof(groups[0]) ? groups[kind] : 0;
@@ -282,15 +284,18 @@ int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
     size_t start = ret->len;
     struct vs_wr w = vs_wr_init(ret, start + NS_ENTRY_BYTES_MAX);
     struct vs_fields f = { .w = &w };
+    const uint8_t holder_flag = e->lock_holder != 0 ? ENTRY_HAS_HOLDER : 0;
 
     if (has == 0 || e->rules > NS_RULES)
         return -EINVAL;
     if (entry_format(e) != ENTRY_FORMAT)
         has |= entry_format(e) == ENTRY_FORMAT_3 ? entry_group_3(e->kind) : entry_group_2(e->kind);
-    vs_wr_u8(&w, (uint8_t)(entry_format(e) | e->rules << ENTRY_RULES_SHIFT));
+    vs_wr_u8(&w, (uint8_t)(entry_format(e) | holder_flag | e->rules << ENTRY_RULES_SHIFT));
     vs_wr_u8(&w, (uint8_t)e->kind);
     /* The cast drops const: writing does not change the entry. */
     entry_fields(&f, (struct ns_entry *)e, has);
+    if (e->lock_holder != 0)
+        vs_wr_u64(&w, e->lock_holder);
     if (w.err < 0)
         ret->len = start;
     return w.err;
@@ -302,13 +307,15 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
     struct vs_fields f = { .r = &r };
     struct ns_entry e = { 0 };
     uint8_t format, kind;
+    bool has_holder;
     uint32_t has;
 
     if (len > NS_ENTRY_BYTES_MAX)
         return -VS_ECORRUPT;
     format = vs_rd_u8(&r);
     e.rules = format >> ENTRY_RULES_SHIFT;
-    format &= (1u << ENTRY_RULES_SHIFT) - 1;
+    has_holder = (format & ENTRY_HAS_HOLDER) != 0;
+    format &= ENTRY_HAS_HOLDER - 1;
     kind = vs_rd_u8(&r);
     if (r.err < 0 || format == 0)
         return -VS_ECORRUPT;
@@ -323,7 +330,9 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
         return -VS_ENEWER;
     e.kind = (enum ns_entry_kind)kind;
     entry_fields(&f, &e, has);
-    if (vs_rd_done(&r) < 0 || entry_format(&e) != format)
+    if (has_holder)
+        e.lock_holder = vs_rd_u64(&r);
+    if (vs_rd_done(&r) < 0 || entry_format(&e) != format || has_holder != (e.lock_holder != 0))
         return -VS_ECORRUPT;
     *ret = e;
     *ret_ids = NULL; /* Nothing had to be copied, so there is nothing to free. */

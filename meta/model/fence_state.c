@@ -196,6 +196,7 @@ enum fence_change fence_change_of(const struct ns_entry *e)
     case NS_E_RUN:
     case NS_E_MOUNT:
     case NS_E_MOUNT_END:
+    case NS_E_LOCK:
     case NS_E_SESSION_TOUCH:
     case NS_E_VIEWS:
     /* These three only queue ids for the garbage collector, or take them from its queue. */

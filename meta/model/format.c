@@ -117,6 +117,11 @@ static bool needs_format_11(const struct ns_entry *e)
     return e->kind == NS_E_RUN || (e->kind == NS_E_FENCE && e->flags >= FENCE_OP_BEHIND);
 }
 
+static bool needs_format_12(const struct ns_entry *e)
+{
+    return e->kind == NS_E_LOCK || e->lock_holder != 0;
+}
+
 static const struct format_row {
     const char *version;
     /* Say whether the entry uses something that this format has added. */
@@ -135,6 +140,7 @@ static const struct format_row {
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
     [10] = { "1.1.0+737e55e2", needs_format_10, NULL },
     [11] = { "1.1.0+38d6889a", needs_format_11, NULL },
+    [12] = { "1.3.0", needs_format_12, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

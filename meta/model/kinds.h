@@ -42,6 +42,7 @@ enum ns_entry_kind {
     NS_E_TRASH = 26,     /* `flags` is an enum trash_op (meta/model/trash.h) */
     NS_E_FENCE = 27,     /* `flags` is an enum fence_op (meta/model/fence_state.h) */
     NS_E_RUN = 28,       /* begins the run whose id is `count` (meta/history/lineage.h) */
+    NS_E_LOCK = 29,      /* sets or releases the file lock in `value` (meta/names/locks.h) */
 };
 
 #endif

@@ -68,8 +68,9 @@ struct ns_new_content {
  * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
  * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. 5 adds
  * ACLs. 6 allows CRC-64 digests. 7 adds the fence. 8 completes the policy `hold`. 9 adds what the
- * trash needs to keep without an alarm, and to expire by running time. 10 adds runs. */
-#define NS_RULES 10
+ * trash needs to keep without an alarm, and to expire by running time. 10 adds runs. 11 adds locks.
+ */
+#define NS_RULES 11
 
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */
@@ -79,6 +80,8 @@ struct ns_entry {
     struct ns_time now; /* time at the proposer */
     /* A request that is repeated with the same pair is applied once. `client` is 0 without this. */
     uint64_t client, request;
+    /* the mount that makes this change while it holds an exclusive file lock; otherwise 0 */
+    uint64_t lock_holder;
     /* CREATE, LINK, UNLINK, RMDIR, RENAME, PUBLISH: directory of `name`; SWAP: that of the last
      * name of the file that the writer knows, or 0 */
     uint64_t parent;

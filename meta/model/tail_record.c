@@ -78,6 +78,7 @@ bool tail_is_dispensable(const struct tail_entry *t)
     case NS_E_MOUNT_END:
     case NS_E_FENCE:
     case NS_E_RUN:
+    case NS_E_LOCK:
     case NS_E_VIEWS: /* A view must not wake the disks of the log. */
         return true;
     case NS_E_SWAP:

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "meta/consensus/journal_retry.h"
 #include "meta/names/feed.h"
+#include "meta/names/locks.h"
 #include "meta/names/prune.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
@@ -133,6 +134,7 @@ static ns_rule_fn *apply_rule(unsigned kind)
         [NS_E_TRASH] = ns_rule_trash,
         [NS_E_FENCE] = ns_rule_fence,
         [NS_E_RUN] = ns_rule_run,
+        [NS_E_LOCK] = ns_rule_lock,
     };
 
     return kind < sizeof(rules) / sizeof(rules[0]) ? rules[kind] : NULL;
@@ -203,6 +205,8 @@ static void apply_rule_run(struct ns_apply *a, struct ns_tx *tx, const struct ns
             r = -ENOENT; /* The cluster has no root directory yet. */
         else if (fence_forbids(tx, e))
             r = -EROFS;
+        else if (e->lock_holder != 0 && ns_locks_are_lost(tx, e->lock_holder) != 0)
+            r = -ENOLCK;
         else
             r = rule(tx, e, answer);
         if (r < 0) {

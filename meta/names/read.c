@@ -9,6 +9,7 @@
 #include "meta/model/name.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/names/locks.h"
 #include "meta/names/runs.h"
 #include "meta/names/scan.h"
 #include "meta/names/trash.h"
@@ -295,6 +296,8 @@ static int read_xattr(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
         return ns_trash_read(kv, r);
     if (asks_for_fence(r))
         return read_fence(kv, r);
+    if (ns_locks_are_requested(r))
+        return ns_locks_answer(kv, r);
     if (r->ino == NS_INO_TAIL && (err = ns_runs_answer(kv, r)) != -ENOENT)
         return err;
     key = ns_key_named(NS_T_XATTR, r->ino, r->name, r->name_len);

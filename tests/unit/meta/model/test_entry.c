@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KINDS (NS_E_RUN + 1)
+#define KINDS (NS_E_LOCK + 1)
 
 static struct vs_id ids[3];
 
