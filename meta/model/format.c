@@ -140,7 +140,7 @@ static const struct format_row {
     [9] = { "1.0.0+0bc847db", needs_format_9, avoid_format_9 },
     [10] = { "1.1.0+737e55e2", needs_format_10, NULL },
     [11] = { "1.1.0+38d6889a", needs_format_11, NULL },
-    [12] = { "1.3.0", needs_format_12, NULL },
+    [12] = { "1.2.0+9a917e7c", needs_format_12, NULL },
 };
 
 _Static_assert(sizeof(formats) / sizeof(formats[0]) == FORMAT_NEWEST + 1, "a row for each format");

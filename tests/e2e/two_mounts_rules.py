@@ -1,9 +1,7 @@
 #!/usr/bin/env python3
 """The consistency rules of docs/reference/POSIX.md, on two mounts: two_mounts_rules.py A B PATIENCE_S"""
 import errno
-import fcntl
 import os
-import struct
 import sys
 import time
 
@@ -38,21 +36,6 @@ def error_of(call, *args):
     except OSError as e:
         return errno.errorcode[e.errno]
     return None
-
-
-def locks_are_local_to_a_mount():
-    def flock(fd):
-        fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
-
-    def record_lock(fd):
-        fcntl.fcntl(fd, fcntl.F_OFD_SETLK, struct.pack("hhqqi", fcntl.F_WRLCK, 0, 0, 0, 0))
-
-    store("lock", b"x")
-    for lock in flock, record_lock:
-        fds = [os.open(f"{mount}/lock", os.O_RDWR) for mount in (A, A, B)]
-        assert [error_of(lock, fd) for fd in fds] == [None, "EAGAIN", None], lock.__name__
-        for fd in fds:
-            os.close(fd)
 
 
 def writes_appear_at_fsync_and_close():
@@ -98,7 +81,6 @@ def o_excl_and_mkdir_are_atomic():
     assert error_of(os.mkdir, f"{B}/mutex") == "EEXIST"
 
 
-locks_are_local_to_a_mount()
 writes_appear_at_fsync_and_close()
 the_first_of_two_writers_wins()
 the_first_of_two_creators_wins()

@@ -11,6 +11,7 @@ import damage_operations as damage
 import disk_operations as disks
 import file_operations as files
 import fork_operations as forks
+import lock_operations as locks
 import mirror_operations as mirrors
 import process_operations as processes
 import recovery_operations as recovery
@@ -25,6 +26,7 @@ TABLE = [
     (files.append, 'edits', 3),
     (files.patch, 'edits', 3),
     (files.rsync_with_backup, 'edits', 4),
+    (locks.append_under_locks, 'edits', 0),
     (files.rename, 'names', 4),
     (files.link, 'names', 5),
     (files.rename_folder, 'names', 2),

@@ -5,12 +5,14 @@
 #include "fs/mount/fuse/wire.h"
 #include <errno.h>
 #include <stdatomic.h>
+#include <unistd.h>
 
 struct handle {
     uint64_t fh;
     struct file *file;
     struct dir *dir;
     struct handover_record *record;
+    pid_t session; /* in which a writer was opened, in a cluster; 0 when unknown */
     bool is_lost;
     UT_hash_handle hh;
 };
@@ -75,8 +77,11 @@ int fuse_handle_add_file(struct fuse_call *c, uint64_t node, bool is_created)
 {
     struct file *f = c->file;
     struct handle h = { .file = f };
-    int r = handle_new(&h, node, c->unique);
+    int r;
 
+    if (f->writer && c->fs->lease != NULL)
+        h.session = fuse_caller_session(c->req);
+    r = handle_new(&h, node, c->unique);
     c->fi.fh = h.fh;
     if (r < 0 || h.record == NULL)
         return r;
@@ -182,6 +187,35 @@ void fuse_handles_redirect(uint64_t from, uint64_t to)
         if (h->record != NULL && h->record->target == from)
             h->record->target = to;
     }
+}
+
+pid_t fuse_caller_session(fuse_req_t req)
+{
+    const pid_t pid = fuse_req_ctx(req)->pid; /* 0 for a process outside our pid namespace */
+    const pid_t session = pid != 0 ? getsid(pid) : 0;
+
+    return session > 0 ? session : 0;
+}
+
+int64_t fuse_handles_list_written(pid_t session, uint64_t **ret)
+{
+    struct handle *h, *next;
+    int64_t count = 0;
+    uint64_t *inos;
+
+    VS_LOCK_SCOPE(&table.lock);
+    inos = calloc(HASH_COUNT(table.by_fh) + 1, sizeof(*inos));
+    if (inos == NULL)
+        return -ENOMEM;
+    HASH_ITER (hh, table.by_fh, h, next) {
+        const bool is_of_session = session == 0 || h->session == 0 || h->session == session;
+        const struct inode *i = h->file != NULL && h->file->writer ? h->file->inode : NULL;
+
+        if (i != NULL && is_of_session)
+            inos[count++] = i->ino;
+    }
+    *ret = inos;
+    return count;
 }
 
 bool fuse_handles_have_command(void)

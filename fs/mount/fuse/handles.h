@@ -38,6 +38,11 @@ void fuse_handle_release(struct vsfs *fs, uint64_t fh);
 void fuse_handle_release_unanswered(struct vsfs *fs, uint64_t unique);
 /* Make the next worker open the file `to` for the handles of the file `from`. */
 void fuse_handles_redirect(uint64_t from, uint64_t to);
+/* Return the session (getsid(2)) of the process that has made a request; 0 when unknown. */
+pid_t fuse_caller_session(fuse_req_t req);
+/* List the files that are open for writing in this session or an unknown one, on the heap. Returns
+ * their count, or -ENOMEM. */
+int64_t fuse_handles_list_written(pid_t session, uint64_t **ret);
 /* Say whether a command is using .vstack/control. Its state cannot be handed over. */
 bool fuse_handles_have_command(void);
 /* Free the handles that the kernel has not released when the session ends. Nothing is committed

@@ -377,6 +377,15 @@ void fuse_inflight_write_accepted(void)
         r->is_accepted = true;
 }
 
+bool fuse_inflight_is_interrupted(uint64_t unique)
+{
+    const struct request *r;
+
+    VS_LOCK_SCOPE(&table.lock);
+    r = request_find(unique);
+    return r == NULL || r->is_interrupted || r->is_abandoned;
+}
+
 static void note_interrupt(const struct fuse_in_header *in, const void *request)
 {
     struct fuse_interrupt_in arg;

@@ -42,6 +42,8 @@ void fuse_inflight_process(void *request, size_t len);
 /* Note that the bytes of this thread's write request were accepted, and only its reply waits for
  * buffer space. An early reply then reports success. This is valid only within the callback. */
 void fuse_inflight_write_accepted(void);
+/* Say whether the caller of a request has received a signal, or has had its reply. */
+bool fuse_inflight_is_interrupted(uint64_t unique);
 /* Remove a request whose reply is about to be sent. False: it was abandoned, so drop the reply. */
 bool fuse_inflight_finish(uint64_t unique);
 

@@ -3,9 +3,9 @@
  * These features are negotiated with the kernel: no writeback cache, so that writes arrive in order
  * and close() reports their errors; suid and sgid are cleared by this program, which saves a
  * request before each write; parallel directory operations; O_TRUNC as part of the open, because an
- * inbox node must notice it; cached symlinks; locks that are local to this machine; file handles
- * that stay valid when the kernel drops its caches; entries and attributes that are cached for long
- * (FUSE_TREE_TIMEOUT_S); ACLs, with the umask left to this program, because a default ACL
+ * inbox node must notice it; cached symlinks; file locks that all mounts of a cluster share; file
+ * handles that stay valid when the kernel drops its caches; entries and attributes that are cached
+ * for long (FUSE_TREE_TIMEOUT_S); ACLs, with the umask left to this program, because a default ACL
  * overrides it. */
 #include "fs/mount/fuse/ops.h"
 #include "common/base/err.h"
@@ -14,6 +14,7 @@
 #include "common/os/waiter.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/inflight.h"
+#include "fs/mount/fuse/lock.h"
 #include "fs/mount/fuse/loop.h"
 #include "fs/mount/fuse/takeover.h"
 #include "fs/mount/fuse/wire.h"
@@ -54,7 +55,6 @@ static void ops_want(struct fuse_conn_info *conn, unsigned flag)
 
 static void ops_init(void *userdata, struct fuse_conn_info *conn)
 {
-    (void)userdata;
     fuse_acl_root_forget();
     conn->max_write = FUSE_OPS_BYTES_MAX;
     conn->max_background = background_limit();
@@ -67,6 +67,8 @@ static void ops_init(void *userdata, struct fuse_conn_info *conn)
         ~(unsigned)(FUSE_CAP_WRITEBACK_CACHE | FUSE_CAP_AUTO_INVAL_DATA | FUSE_CAP_HANDLE_KILLPRIV |
                     FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_SPLICE_READ |
                     FUSE_CAP_SPLICE_WRITE | FUSE_CAP_SPLICE_MOVE | FUSE_CAP_IOCTL_DIR);
+    if (fuse_locks_are_shared(userdata))
+        ops_want(conn, FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS);
 }
 
 static const struct fuse_lowlevel_ops ops_table = {
@@ -88,8 +90,11 @@ static const struct fuse_lowlevel_ops ops_table = {
     .open = fuse_announce_open,
     .read = fuse_call_read,
     .write = fuse_call_write,
-    .flush = fuse_call_flush,
-    .release = fuse_call_release,
+    .flush = fuse_lock_flush,
+    .release = fuse_lock_release,
+    .getlk = fuse_lock_get,
+    .setlk = fuse_lock_set,
+    .flock = fuse_lock_flock,
     .fsync = fuse_call_fsync,
     .fallocate = fuse_call_fallocate,
     .lseek = fuse_call_lseek,
@@ -263,6 +268,8 @@ static int ops_begin(struct vsfs *fs, const char *opts)
         r = fuse_snapshots_start(fs, FUSE_INDEX_FIRST_NS, FUSE_INDEX_PAUSE_NS);
     if (r == 0)
         r = fuse_inflight_start(fs);
+    if (r == 0)
+        r = fuse_locks_start(fs);
     return r;
 }
 
@@ -327,11 +334,13 @@ void fuse_ops_unmount(struct vsfs *fs)
     fuse_loop_release_signals();
     if (fs->se == NULL)
         return;
+    fuse_locks_cancel();
     fuse_wait_all(); /* Replies need the session. */
     fuse_inflight_stop();
     fs->follow = NULL;
     feed_follow_stop(follow);
     checkpoints_stop(fs->checkpoints);
+    fuse_locks_stop();
     inbox_quiesce(fs->inbox);
     orphan_wait();
     fs->notify = NULL;

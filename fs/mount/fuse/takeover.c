@@ -6,6 +6,7 @@
 #include "common/os/min_timeout.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/deleted.h"
+#include "fs/mount/fuse/lock.h"
 #include "fs/mount/fuse/loop.h"
 #include "fs/mount/fuse/resent.h"
 #include "fs/mount/inode/notify.h"
@@ -131,6 +132,8 @@ int fuse_takeover_restore(struct vsfs *fs)
             r = inode_restore(fs->inodes, vs_take(&records[n]), &inodes[inode_count++]);
         else if (records[n]->kind == HANDOVER_CHANGE)
             fuse_resent_restore(vs_take(&records[n]));
+        else if (records[n]->kind == HANDOVER_LOCK)
+            r = fuse_locks_restore(vs_take(&records[n]));
     }
     if (r == 0)
         r = control_texts_inherit(fs, records, count);
@@ -184,6 +187,8 @@ static const char *find_obstacle(struct vsfs *fs)
 {
     if (fuse_handles_have_command())
         return "another vstackfs command is using the mount; try again when it has finished";
+    if (fuse_locks_have_waiter())
+        return "a program is waiting for a file lock; try again when it has got it";
     if (!fuse_deleted_can_carry(fs))
         return "a program is writing a large deleted file (lsof +L1 shows it); try again when that "
                "file is closed";

@@ -19,11 +19,13 @@
 #include <stdint.h>
 
 /* Version 2 has the same layout. It says that the kernel enforces ACLs and leaves the umask to the
- * worker, so a worker of version 1 must not take over. The other direction works. */
-#define HANDOVER_VERSION    2
-#define HANDOVER_NAME_BYTES 255
-#define HANDOVER_INIT_BYTES 256
-#define HANDOVER_ANNOUNCERS 8
+ * worker, so a worker of version 1 must not take over. Version 3 likewise says that it leaves the
+ * file locks of a cluster to the worker. The other direction works. */
+#define HANDOVER_VERSION       3
+#define HANDOVER_VERSION_LOCKS 3
+#define HANDOVER_NAME_BYTES    255
+#define HANDOVER_INIT_BYTES    256
+#define HANDOVER_ANNOUNCERS    8
 
 /*            id           target                  parent       count
  * INODE      node id      file of an inbox node   directory    the kernel's lookups
@@ -32,7 +34,8 @@
  *                         the name
  * ALIAS      -            published file          directory    expiry, by the monotonic clock
  * PLACE      -            published file          directory    -
- * TEXT       node id      offset of `name` in it  its time, s  its length */
+ * TEXT       node id      offset of `name` in it  its time, s  its length
+ * LOCK       holder       file that is locked     node id      the kernel's lock owner */
 enum handover_kind {
     HANDOVER_FREE,
     HANDOVER_INODE,
@@ -42,6 +45,7 @@ enum handover_kind {
     HANDOVER_ALIAS,
     HANDOVER_PLACE, /* the library name of an alias */
     HANDOVER_TEXT,  /* a piece of an open file of .vstack/ (fs/mount/report/control_text.h) */
+    HANDOVER_LOCK,  /* a holder of file locks (fs/mount/peers/lock_holders.h) */
 };
 
 enum handover_flag {
@@ -56,6 +60,10 @@ enum handover_flag {
     HANDOVER_CHANGED = 1 << 10,
     HANDOVER_CREATED = 1 << 11, /* the handle has created its file */
     HANDOVER_LOST = 1 << 12,    /* with the next worker every use of the handle fails */
+    /* Of a holder of locks. They mirror its fields. */
+    HANDOVER_EXCLUSIVE = 1 << 16,
+    HANDOVER_IN_DOUBT = 1 << 17,
+    HANDOVER_RELEASED = 1 << 18,
 };
 
 struct handover_record {

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/log.h"
 #include "common/os/exec.h"
+#include "common/os/waiter.h"
 #include "meta/model/types.h"
 #include <errno.h>
 #include <stdatomic.h>
@@ -156,4 +157,24 @@ void notify_pages(struct notify *n, uint64_t ino)
 void notify_entry(struct notify *n, uint64_t parent, const char *name, size_t len)
 {
     notify_queue(n, parent, name, len);
+}
+
+struct notify_waiter {
+    struct vs_job job;
+    struct waiter passed;
+};
+
+static void notify_waiter_wake(struct vs_job *job)
+{
+    waiter_wake(&vs_container_of(job, struct notify_waiter, job)->passed);
+}
+
+void notify_wait(struct notify *n)
+{
+    struct notify_waiter w = { .job.fn = notify_waiter_wake, .passed = WAITER_INIT };
+
+    if (n == NULL)
+        return;
+    notify_fence(n, &w.job);
+    waiter_wait(&w.passed);
 }

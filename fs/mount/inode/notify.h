@@ -3,9 +3,9 @@
  * Attributes are invalidated at once, on the caller's thread, because a program that changes a file
  * through the inbox must not get the old ones. To invalidate names and pages, the kernel takes the
  * lock of the directory or page, which a request in flight may hold. So a separate thread sends
- * these messages. It holds no lock, and nobody waits for it. Failure: when the queue is full or
- * memory is out, the message is dropped, which is logged once; the kernel's cache then expires by
- * its time-outs.
+ * these messages. It holds no lock, and only file locks wait for it. Failure: when the queue is
+ * full or memory is out, the message is dropped, which is logged once; the kernel's cache then
+ * expires by its time-outs.
  *
  * Threads: any; callers of notify_attr() may hold inode->names, no other lock. Every function
  * except notify_fence() allows NULL and then does nothing, because tests have no mount. */
@@ -51,5 +51,8 @@ void notify_entry(struct notify *n, uint64_t parent, const char *name, size_t le
 int notify_names(struct notify *n);
 /* Run the job after all messages that were queued before. */
 void notify_fence(struct notify *n, struct vs_job *job);
+/* Wait until those messages are sent. The caller must not be serving a read, a write or a lookup.
+ */
+void notify_wait(struct notify *n);
 
 #endif

@@ -12,6 +12,7 @@
 #include "fs/mount/inode/listing_cache.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/client/tree_walk.h"
+#include "meta/model/fence_state.h"
 #include <sys/utsname.h>
 
 struct ns_time vsfs_now(const struct vsfs *fs)
@@ -48,6 +49,8 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
         entry.now = vsfs_now(fs);
     if (entry.kind == NS_E_CREATE)
         handover_change_creates(entry.now.s * VS_NS_PER_S + entry.now.ns);
+    if (fs->exclusive_holders > 0 && fence_change_of(&entry) == FENCE_CHANGE_USER)
+        entry.lock_holder = fs->mount;
     what = dir_view_begin(fs->dirs, &entry, fs->dirs != NULL && is_file(fs, entry.ino));
     r = meta_call(fs->meta, &req);
     req.answer.status = r;
@@ -57,6 +60,8 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
     VS_ASSERT(r <= 0);
     if (r == -VS_EDOWN)
         atomic_store(&fs->lost_answer_until_ns, vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS);
+    if (r == -ENOLCK)
+        fs->may_have_lost_locks = true;
     fs->change_error = r == -VS_EDOWN || r == -EIO ? r : 0;
     if (ret != NULL)
         *ret = req.answer;

@@ -1,5 +1,6 @@
 /* feed_follow: follows the change feed of the metadata. w->lock guards the fields that the thread
- * shares with callbacks and feed_follow_stop(). It is never held during messages to the kernel. */
+ * shares with callbacks and feed_follow_stop(). It is never held during messages to the kernel.
+ * w->turn is held by whoever applies changes, and is taken first. */
 #include "fs/mount/peers/feed_follow.h"
 
 #include "common/base/cleanup.h"
@@ -19,9 +20,11 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#define LATE_MAX    1024 /* inodes of answers that the kernel has not received yet */
-#define LATE_NS     (5 * VS_NS_PER_MS)
-#define LATE_ROUNDS 40
+#define LATE_MAX              1024 /* inodes of answers that the kernel has not received yet */
+#define LATE_NS               (5 * VS_NS_PER_MS)
+#define LATE_ROUNDS           40
+/* The metadata keeps fewer changes than so many answers hold. */
+#define CATCH_UP_REQUESTS_MAX 64
 
 struct late {
     uint64_t ino;
@@ -35,11 +38,11 @@ struct feed_follow {
     pthread_cond_t wake;
     /* `lock` guards the fields from here on. */
     bool stopping, answered, fenced;
-    uint64_t slot; /* this mount knows all changes up to this slot of the journal */
     /* whether names may be cached only briefly, because the kernel cannot invalidate all names at
      * once */
     _Atomic bool names_short;
-    /* Only the thread uses the fields from here on. */
+    pthread_mutex_t turn; /* guards the fields from here on */
+    uint64_t slot;        /* this mount knows all changes up to this slot of the journal */
     struct meta_req req;
     bool asking;
     int64_t asked_ns, strict_ns, again_ns;
@@ -193,15 +196,17 @@ static bool is_own(struct feed_follow *w, const struct feed_change *c)
            atomic_load(&w->fs->lost_answer_until_ns) < vs_now_ns(&vs_clock_system);
 }
 
-static int apply_changes(struct feed_follow *w)
+static int apply_changes(struct feed_follow *w, const struct vs_buf *records)
 {
-    struct feed_walk walk = feed_walk_init(w->req.bytes.data, w->req.bytes.len);
+    struct feed_walk walk = feed_walk_init(records->data, records->len);
     struct feed_change c;
     int r;
 
     while ((r = feed_walk_next(&walk, &c)) == 1) {
         bool is_new = !is_own(w, &c);
 
+        if (c.slot <= w->slot) /* Another answer had it, too. */
+            continue;
         if (c.what == FEED_NAME && c.ino != 0)
             orphan_relinked(w->fs, c.ino);
         if (is_new && c.what == FEED_NAME)
@@ -236,30 +241,59 @@ static void fence_start(struct feed_follow *w)
     notify_fence(w->fs->notify, &w->fence);
 }
 
-static void take_answer(struct feed_follow *w)
+/* Apply the answer to a request that has succeeded. */
+static void take_changes(struct feed_follow *w, const struct meta_req *r)
 {
-    struct meta_req *r = &w->req;
-    bool is_reset = false;
+    /* The journal returns to an earlier slot only if a backup was restored. */
+    const bool has_gone_back = !r->allow_stale && r->slot < r->after;
+    const bool is_reset = r->reset || has_gone_back || apply_changes(w, &r->bytes) < 0;
 
-    w->asking = false;
-    if (r->status == 0) /* The journal returns to an earlier slot only if a backup was restored. */
-        is_reset = r->reset || (!r->allow_stale && r->slot < w->slot) || apply_changes(w) < 0;
     if (is_reset) {
         cache_guard_renew(w->fs->guard, 0);
         invalidate_all(w, true);
         atomic_fetch_add(&w->fs->feed_resets, 1);
     }
-    if (r->status < 0)
-        w->again_ns = vs_now_ns(&vs_clock_system) + FEED_FOLLOW_AGAIN_NS;
-    else if (!r->allow_stale)
-        fence_start(w);
-    if (r->status == 0 && !r->allow_stale && r->slot < w->start_slot)
+    if (!r->allow_stale && r->slot < w->start_slot)
         w->start_slot = r->slot; /* The start was unknown, or a backup was restored. */
     if (is_reset && w->slot == 0 && w->start_slot != 0 && w->start_slot < r->slot)
         w->slot = w->start_slot; /* The changes since the start still need their events. */
-    else if (r->status == 0 && (is_reset || r->slot > w->slot))
+    else if (is_reset || r->slot > w->slot)
         w->slot = r->slot;
     atomic_store(&w->fs->feed_slot, w->slot);
+}
+
+static void take_answer(struct feed_follow *w)
+{
+    w->asking = false;
+    if (w->req.status < 0) {
+        w->again_ns = vs_now_ns(&vs_clock_system) + FEED_FOLLOW_AGAIN_NS;
+        return;
+    }
+    take_changes(w, &w->req);
+    if (!w->req.allow_stale)
+        fence_start(w);
+}
+
+int feed_follow_catch_up(struct feed_follow *w, uint64_t slot)
+{
+    for (unsigned n = 0; n < CATCH_UP_REQUESTS_MAX; n++) {
+        struct meta_req req = { .op = META_CHANGES, .after = atomic_load(&w->fs->feed_slot) };
+        int r;
+
+        if (req.after >= slot) {
+            notify_wait(w->fs->notify);
+            return 0;
+        }
+        r = meta_call(w->fs->meta, &req);
+        if (r == 0) {
+            VS_LOCK_SCOPE(&w->turn);
+            take_changes(w, &req);
+        }
+        vs_buf_close(&req.bytes);
+        if (r < 0)
+            return r;
+    }
+    return -ESTALE; /* A backup was restored, which lacks that slot. */
 }
 
 /* ---- requests to the metadata ---- */
@@ -336,14 +370,18 @@ static void *follow_main(void *arg)
 
     pthread_setname_np(pthread_self(), "vs-follow");
     while (!stopping) {
-        int64_t now_ns = vs_now_ns(&vs_clock_system);
+        int64_t now_ns = vs_now_ns(&vs_clock_system), until_ns;
 
+        VS_LOCK_SCOPE(&w->turn);
         pthread_mutex_lock(&w->lock);
         stopping = w->stopping;
         pthread_mutex_unlock(&w->lock);
         if (!w->asking && !stopping && now_ns >= w->again_ns)
             send_request(w, now_ns);
-        stopping = follow_sleep(w, next_ns(w, was_live), &answered, &fenced);
+        until_ns = next_ns(w, was_live);
+        pthread_mutex_unlock(&w->turn);
+        stopping = follow_sleep(w, until_ns, &answered, &fenced);
+        pthread_mutex_lock(&w->turn);
         if (w->late_count > 0)
             invalidate_again(w);
         if (answered)
@@ -368,6 +406,7 @@ static void follow_free(struct feed_follow *w)
     vs_buf_close(&w->req.bytes);
     pthread_cond_destroy(&w->wake);
     pthread_mutex_destroy(&w->lock);
+    pthread_mutex_destroy(&w->turn);
     free(w);
 }
 
@@ -383,6 +422,7 @@ int feed_follow_start(struct feed_follow **ret, struct vsfs *fs)
     w->start_slot = meta_call(fs->meta, &now) == 0 ? now.stats.applied_slot : UINT64_MAX;
     w->strict_ns = -FEED_FOLLOW_STRICT_MS * VS_NS_PER_MS;
     pthread_mutex_init(&w->lock, NULL); /* These calls cannot fail on Linux. */
+    pthread_mutex_init(&w->turn, NULL);
     vs_cond_init(&w->wake);
     w->names_short = notify_names(fs->notify) == -EINVAL;
     r = vs_thread_start(&w->thread, follow_main, w);

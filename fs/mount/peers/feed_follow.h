@@ -17,7 +17,7 @@
  * FEED_FOLLOW_NAMES_S, and a later scan of a directory is prefetched again
  * (fs/mount/inode/dir_view.h).
  *
- * Threads: it has its own thread, which holds no lock while it sends messages to the kernel. */
+ * Threads: it has its own thread, which shares its work with feed_follow_catch_up(). */
 #ifndef VS_FS_MOUNT_PEERS_FEED_FOLLOW_H
 #define VS_FS_MOUNT_PEERS_FEED_FOLLOW_H
 
@@ -35,6 +35,10 @@ struct feed_follow;
 int feed_follow_start(struct feed_follow **ret, struct vsfs *fs);
 /* Call this before the client of the metadata and fs->notify are stopped. NULL is allowed. */
 void feed_follow_stop(struct feed_follow *w);
+
+/* Return when neither this mount nor its kernel has cached anything that was changed up to this
+ * slot of the journal. This blocks. Errors are those of the metadata. */
+int feed_follow_catch_up(struct feed_follow *w, uint64_t slot);
 
 /* Say whether names may be cached for long, because the kernel can invalidate all of them at once.
  * True for NULL, because then no other mount changes names. */

@@ -170,6 +170,8 @@ void mount_lease_turn(struct mount_lease *l)
                     "may be "
                     "lost if others removed them meanwhile",
                     (int)(lease_ns(l->fs) / VS_NS_PER_S));
+        if (keepalives == 1)
+            l->fs->may_have_lost_locks = true;
         due = lease_end_expired(l);
         if (due)
             inbox_recover_soon(l->fs);

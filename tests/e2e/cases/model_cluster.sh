@@ -8,3 +8,6 @@ model_test --modes cluster --shorten 0 --seeds 2001
 model_test --modes cluster --shorten 0 --seeds 2002,2005
 # Two histories with wrong clocks, which `recover` merges
 model_test --modes cluster --shorten 0 --steps 'write:1 fork_histories:5'
+# Both mounts append under a lock, also after a crash of a worker or a replica
+model_test --modes cluster --shorten 0 \
+    --steps 'write:1 append_under_locks:1 kill_worker:2 append_under_locks:3 kill_replica:4 append_under_locks:5 undo:6'
