@@ -462,7 +462,7 @@ bool fuse_locks_have_waiter(void)
 
     VS_LOCK_SCOPE(&locks.lock);
     vs_list_each (c, &locks.calls, link)
-        if (c->is_sleeping)
+        if (c->is_sleeping && c->may_wait)
             return true;
     return false;
 }

@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/os/thread.h"
 #include "fs/mount/fuse/inflight.h"
+#include "fs/mount/fuse/lock.h"
 #include "fs/mount/fuse/reply.h"
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/inode/announce.h"
@@ -193,7 +194,8 @@ bool fuse_loop_pause(unsigned timeout_ms)
 
     pausing.is_wanted = true;
     while (!loop_is_parked() || !fuse_is_idle()) {
-        if (vs_now_ns(&vs_clock_system) > deadline_ns)
+        /* The release that such a request waits for cannot be read during the pause. */
+        if (vs_now_ns(&vs_clock_system) > deadline_ns || fuse_locks_have_waiter())
             return false;
         usleep(LOOP_PAUSE_STEP_US);
     }

@@ -199,6 +199,7 @@ const char *fuse_takeover_prepare(struct vsfs *fs)
 {
     struct meta_req root = { .op = META_GETATTR, .ino = NS_INO_ROOT };
     const char *obstacle;
+    bool is_paused;
 
     for (unsigned ms = 0; (obstacle = find_obstacle(fs)) != NULL; ms += OBSTACLE_STEP_MS) {
         if (ms >= OBSTACLE_WAIT_MS)
@@ -209,10 +210,10 @@ const char *fuse_takeover_prepare(struct vsfs *fs)
         return "the metadata does not respond, so a new worker could not start; see vstackfs "
                "status";
     (void)commit_all(fs, WFILE_CHECKPOINT); /* This shortens the pause. */
-    if (!fuse_loop_pause(vs_timeout_ms(PAUSE_WAIT_MS) + data_disks_spin_up_ms(fs)))
+    is_paused = fuse_loop_pause(vs_timeout_ms(PAUSE_WAIT_MS) + data_disks_spin_up_ms(fs));
+    obstacle = find_obstacle(fs);
+    if (obstacle == NULL && !is_paused)
         obstacle = "requests are waiting for a slow disk or node; see vstackfs status";
-    if (obstacle == NULL)
-        obstacle = find_obstacle(fs);
     if (obstacle == NULL && (!commit_all(fs, WFILE_FSYNC) || fuse_deleted_carry(fs) < 0))
         obstacle = "the files that are being written cannot be stored; see vstackfs status";
     if (obstacle != NULL)
