@@ -49,11 +49,12 @@ enum handover_kind {
 };
 
 enum handover_flag {
-    /* Of an inode. The last three mirror fields of struct inode. */
+    /* Of an inode. The second to fourth mirror fields of struct inode. */
     HANDOVER_UNCOMMITTED = 1 << 0, /* acknowledged changes exist only in the worker */
     HANDOVER_WRITE_FAILED = 1 << 1,
     HANDOVER_DISPLACED = 1 << 2,
     HANDOVER_RELINKED = 1 << 3,
+    HANDOVER_ALLOCATED = 1 << 4, /* a writer that has it open has called fallocate(2) */
     /* Of a file handle. The first three mirror fields of struct file. */
     HANDOVER_WRITER = 1 << 8,
     HANDOVER_WROTE = 1 << 9,

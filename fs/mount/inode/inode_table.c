@@ -350,7 +350,7 @@ int inode_restore(struct inode_table *t, struct handover_record *old, struct ino
     i->write_failed |= handover_has(old, HANDOVER_WRITE_FAILED | HANDOVER_UNCOMMITTED);
     i->displaced |= handover_has(old, HANDOVER_DISPLACED);
     i->relinked |= handover_has(old, HANDOVER_RELINKED);
-    i->record->flags |= old->flags & HANDOVER_UNCOMMITTED;
+    i->record->flags |= old->flags & (HANDOVER_UNCOMMITTED | HANDOVER_ALLOCATED);
     inode_save(i);
     pthread_mutex_unlock(&i->lock);
     pthread_mutex_lock(&t->lock);

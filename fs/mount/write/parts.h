@@ -60,6 +60,16 @@ const struct mf_chunk *wfile_base_chunk(const struct wfile *w, uint64_t offset);
  * *ret_end. Only the owner may call this, after wfile_load_chunks(). */
 bool wfile_is_hole(const struct wfile *w, uint64_t offset, uint64_t *ret_end);
 
+/* ---- functions of fs/mount/write/blocks.c; the caller holds the lock ---- */
+void wfile_blocks_add(struct wfile *w, uint64_t start, uint64_t end);
+void wfile_blocks_remove(struct wfile *w, uint64_t start, uint64_t end);
+/* Like wfile_blocks_add(), for a range without data. The next worker is told. */
+void wfile_blocks_allocate(struct wfile *w, uint64_t start, uint64_t end);
+uint64_t wfile_blocks_bytes(const struct wfile *w);
+/* Count the data of the base, before a change. Only the owner may call this, without the lock, and
+ * it blocks. */
+void wfile_blocks_add_base(struct wfile *w);
+
 /* ---- functions of fs/mount/write/tail.c, for the owner; they block ---- */
 /* Begin the tail at the end of the base, or earlier to continue in its last chunk. */
 int wfile_tail_start(struct vsfs *fs, struct inode *i, struct wfile *w);

@@ -84,8 +84,9 @@ int64_t wfile_seek(struct vsfs *fs, struct inode *i, uint64_t offset, bool data)
         read_section_leave(section);
         return at;
     }
-    wfile_begin(w);
-    at = wfile_seek_owner(w, offset, data);
+    at = wfile_begin_change(fs, i, w); /* Another mount may have filled the holes of the base. */
+    if (at == 0)
+        at = wfile_seek_owner(w, offset, data);
     wfile_end(w);
     wfile_put(w);
     return at;

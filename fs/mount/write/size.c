@@ -32,6 +32,7 @@ static struct upload *wfile_cut_layers(struct wfile *w, uint64_t size)
      * split. */
     (void)extent_set_remove(&w->staged, size, UINT64_MAX);
     (void)extent_set_remove(&w->zeros, size, UINT64_MAX);
+    wfile_blocks_remove(w, size, UINT64_MAX);
     return gone;
 }
 
@@ -74,8 +75,12 @@ static int wfile_resize(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
 {
     int r;
 
-    if (size == w->size)
+    if (size == w->size) {
+        VS_LOCK_SCOPE(&w->lock);
+
+        wfile_blocks_remove(w, size, UINT64_MAX); /* This frees what KEEP_SIZE has allocated. */
         return w->error;
+    }
     r = wfile_change(fs, i, w);
     if (r < 0)
         return r;
@@ -152,19 +157,28 @@ static int wfile_check_room(struct vsfs *fs, struct wfile *w, uint64_t start, ui
 }
 
 static int wfile_fallocate_owner(struct vsfs *fs, struct inode *i, struct wfile *w, int mode,
-                                 uint64_t offset, uint64_t len)
+                                 uint64_t start, uint64_t end)
 {
-    bool extend = !(mode & FALLOC_FL_KEEP_SIZE) && offset + len > w->size;
-    int r = (mode & FALLOC_FL_PUNCH_HOLE) ? 0 : wfile_check_room(fs, w, offset, offset + len);
+    const bool extends = !(mode & FALLOC_FL_KEEP_SIZE) && end > w->size;
+    const bool punches = (mode & FALLOC_FL_PUNCH_HOLE) != 0;
+    const bool zeroes = punches || (mode & FALLOC_FL_ZERO_RANGE) != 0;
+    int r = punches ? 0 : wfile_check_room(fs, w, start, end);
 
-    if (r < 0 || (!extend && !(mode & ~FALLOC_FL_KEEP_SIZE)))
+    if (r == 0 && (extends || zeroes))
+        r = wfile_change(fs, i, w);
+    if (r == 0 && zeroes)
+        r = wfile_zero(fs, w, start, end);
+    if (r == 0 && extends)
+        r = wfile_grow(fs, w, end);
+    if (r < 0)
         return r;
-    r = wfile_change(fs, i, w);
-    if (r == 0 && (mode & ~FALLOC_FL_KEEP_SIZE))
-        r = wfile_zero(fs, w, offset, offset + len);
-    if (r == 0 && extend)
-        r = wfile_grow(fs, w, offset + len);
-    return r;
+    wfile_blocks_add_base(w);
+    VS_LOCK_SCOPE(&w->lock);
+    if (punches)
+        wfile_blocks_remove(w, start, end);
+    else
+        wfile_blocks_allocate(w, start, end);
+    return 0;
 }
 
 int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset, uint64_t len)
@@ -185,7 +199,7 @@ int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset,
         return -EBADF;
     r = wfile_begin_change(fs, i, w);
     if (r == 0)
-        r = wfile_fallocate_owner(fs, i, w, mode, offset, len);
+        r = wfile_fallocate_owner(fs, i, w, mode, offset, offset + len);
     wfile_end(w);
     wfile_put(w);
     return r;

@@ -43,6 +43,13 @@
 #define WFILE_RESTART_BYTES_MAX (8u << 20)
 #define WFILE_COPY_BYTES        (1u << 20) /* bytes that are copied at a time */
 
+/* What st_blocks counts (fs/mount/write/blocks.c). Commits keep it. */
+struct wfile_blocks {
+    struct extent_set ranges;
+    bool has_base;       /* whether the data of the base is among them */
+    bool has_overflowed; /* whether a range is missing */
+};
+
 struct wfile {
     _Atomic unsigned refs;
     struct handover_record *record; /* of the inode; may be NULL */
@@ -96,6 +103,7 @@ struct wfile {
     struct extent_set tail_holes;
     struct extent_set zeros, staged;
     struct staging *staging;
+    struct wfile_blocks blocks;
     struct wfile_partial partial;
 };
 

@@ -77,7 +77,7 @@ int wfile_upload_gap(struct wfile *w, struct upload *u, uint64_t bytes)
         uint64_t at = upload_end(u);
 
         if (u == w->tail)
-            /* An error only makes st_blocks too high. */
+            /* After an error SEEK_HOLE only misses this hole. */
             (void)extent_set_add(&w->tail_holes, at, at + bytes);
         r = upload_hole(u, bytes);
     }

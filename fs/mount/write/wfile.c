@@ -64,6 +64,7 @@ void wfile_put(struct wfile *w)
         return;
     checkpoints_cancel(&w->partial.timer);
     wfile_layers_free(w);
+    extent_set_close(&w->blocks.ranges);
     pthread_cond_destroy(&w->idle);
     pthread_mutex_destroy(&w->lock);
     free(w);
@@ -159,6 +160,8 @@ static int wfile_load(struct vsfs *fs, struct inode *i)
     if (r < 0)
         return r;
     w->marked_complete = attr.flags & NS_F_FLUSHED;
+    if (handover_has(w->record, HANDOVER_ALLOCATED)) /* The last worker knew which ranges. */
+        wfile_blocks_add(w, 0, w->size);
     w->partial.is_marked = (attr.flags & NS_F_XATTRS) != 0 && partial_is_marked(fs, i->ino) == 1;
     {
         VS_LOCK_SCOPE(&i->lock);
@@ -250,6 +253,9 @@ void wfile_rebase(struct inode *i, struct wfile *w, struct content *base,
             w->dirty = w->mtime_set = false;
             w->mtime = attr->mtime;
         }
+        w->blocks.has_base = false; /* A commit may store short holes as zeros. */
+        if (kind == WFILE_BASE_OTHER)
+            extent_set_close(&w->blocks.ranges);
         w->partial.is_due = w->partial.overwrites = w->changes_base = false;
         extent_set_close(&w->overwritten);
         w->marked_complete = attr->flags & NS_F_FLUSHED;
@@ -353,6 +359,7 @@ int wfile_change(struct vsfs *fs, struct inode *i, struct wfile *w)
 
     if (w->error < 0)
         return w->error;
+    wfile_blocks_add_base(w);
     if (!w->marked_complete)
         return 0;
     if (!inode_state(i).unlinked && wfile_in_inbox(fs, i))
@@ -401,21 +408,6 @@ int wfile_setattr(struct vsfs *fs, struct inode *i, uint32_t set, const struct n
     return i->provisional ? 0 : 1;
 }
 
-/* Return the number of bytes that are not in holes, as far as it is known before the commit. The
- * caller holds the lock. */
-static uint64_t wfile_data_bytes(const struct wfile *w)
-{
-    uint64_t end = wfile_stream_end(w), bytes = w->base_data_bytes;
-
-    if (bytes > w->base_end)
-        bytes = w->base_end;
-    if (w->tail != NULL)
-        bytes += end - w->tail_start - w->tail_holes.bytes;
-    bytes += extent_set_bytes_in(&w->staged, end, UINT64_MAX);
-    bytes -= w->zeros.bytes < bytes ? w->zeros.bytes : bytes;
-    return bytes < w->size ? bytes : w->size;
-}
-
 void wfile_getattr(struct inode *i, struct ns_attr *attr)
 {
     const struct wfile *w;
@@ -425,10 +417,11 @@ void wfile_getattr(struct inode *i, struct ns_attr *attr)
     if (w == NULL)
         return;
     VS_LOCK_SCOPE(&i->wfile->lock);
+    if (w->dirty || attr->data_bytes < wfile_blocks_bytes(w))
+        attr->data_bytes = wfile_blocks_bytes(w);
     if (!i->provisional && !w->dirty)
         return;
     attr->size = w->size;
-    attr->data_bytes = wfile_data_bytes(w);
     attr->mtime = w->mtime;
     if (!w->mtime_set && (attr->ctime.s < w->mtime.s ||
                           (attr->ctime.s == w->mtime.s && attr->ctime.ns < w->mtime.ns)))
@@ -462,6 +455,7 @@ static struct wfile *wfile_detach(struct inode *i)
     struct wfile *w = i->wfile;
 
     i->wfile = NULL;
+    handover_set_flags(i->record, HANDOVER_ALLOCATED, 0);
     return w;
 }
 

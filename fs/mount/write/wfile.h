@@ -53,9 +53,9 @@ int wfile_write_wait(struct vsfs *fs, struct inode *i, uint64_t offset, const vo
 /* Change the size. Without a handle for writing (truncate(2)) this is committed at once. This
  * blocks. */
 int wfile_truncate(struct vsfs *fs, struct inode *i, uint64_t size);
-/* Carry out fallocate(2): mode 0 and KEEP_SIZE extend the file with a hole; PUNCH_HOLE and
- * ZERO_RANGE are as in the man page; other modes are -EOPNOTSUPP. -ENOSPC if the range would not
- * fit. This blocks. */
+/* Carry out fallocate(2): mode 0, KEEP_SIZE, PUNCH_HOLE and ZERO_RANGE; other modes are
+ * -EOPNOTSUPP. An allocated range is a hole that st_blocks counts while the write state exists.
+ * -ENOSPC if it would not fit. This blocks. */
 int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset, uint64_t len);
 
 /* Carry out chmod, chown and utimens on a file with a write state. 0: it is a provisional file,

@@ -74,6 +74,7 @@ static int wfile_append(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
         return r;
     }
     partial_note_write(w, offset, len, 0);
+    wfile_blocks_add(w, offset, offset + len);
     wfile_changed(fs, w, offset + len > w->size ? offset + len : w->size);
     return r;
 }
@@ -242,6 +243,7 @@ static int wfile_write_owned(struct vsfs *fs, struct inode *i, struct wfile *w, 
     {
         VS_LOCK_SCOPE(&w->lock);
         wfile_note_overwrite(w, *offset, *offset + len);
+        wfile_blocks_add(w, *offset, *offset + len);
         wfile_changed(fs, w, *offset + len > w->size ? *offset + len : w->size);
     }
     return wfile_absorb(fs, i, w);

@@ -156,6 +156,16 @@ static void step_seek(struct model *m)
                     memcmp(m->bytes + at, m->bytes + at + 1, end - at - 1) == 0);
 }
 
+/* Programs skip what st_blocks does not count. */
+static void check_blocks(struct model *m)
+{
+    uint64_t nonzero = 0;
+
+    for (size_t at = 0; at < m->size; at++)
+        nonzero += m->bytes[at] != 0;
+    assert_true(rig_attr(&m->rig, m->i).data_bytes >= nonzero);
+}
+
 static void committed(struct model *m)
 {
     memcpy(m->stored, m->bytes, m->size);
@@ -249,8 +259,10 @@ static void step(struct model *m)
         step_truncate(m);
     else if (kind < 63)
         step_punch(m);
-    else if (kind < 82)
+    else if (kind < 79)
         step_read(m);
+    else if (kind < 82)
+        check_blocks(m);
     else if (kind < 86)
         step_seek(m);
     else if (kind < 93)
