@@ -10,6 +10,7 @@
 #include "meta/inventory/census_keeper.h"
 #include "meta/model/place_value.h"
 #include "meta/replica/replica.h"
+#include "sched/fetch/fetch.h"
 #include "tests/support/rand_bytes.h"
 #include "tests/support/store_mem.h"
 #include "tests/support/timing.h"
@@ -45,10 +46,21 @@ static int64_t rig_real(const struct vs_clock *c)
     return vs_real_ns(&vs_clock_system) + ((const struct rig_clock *)c)->ahead_ns;
 }
 
+static void rig_start_uploads(struct vsfs *fs)
+{
+    const struct upload_env_config uploads = { .stores = &fs->stores,
+                                               .meta = fs->meta,
+                                               .exec = fs->exec,
+                                               .budget_bytes = 64u << 20,
+                                               .key = fs->key,
+                                               .clock = &vs_clock_system };
+
+    assert_int_equal(upload_env_new(&fs->uploads, &uploads), 0);
+}
+
 void rig_open(struct rig *r)
 {
     struct meta_replica_config meta = { .create = true, .in_memory = true };
-    struct upload_env_config uploads;
     struct vsfs *fs = &r->fs;
 
     *r = (struct rig){ .fs = { .staging_fd = -1 }, .clock.clock = { rig_now, rig_real } };
@@ -71,16 +83,20 @@ void rig_open(struct rig *r)
         atomic_store(&fs->stores.entries[n].store, r->mem[n]);
     }
     assert_int_equal(chunk_reader_new(&fs->reader, &fs->stores, fs->meta, fs->exec, 2u << 20), 0);
-    uploads = (struct upload_env_config){ .stores = &fs->stores,
-                                          .meta = fs->meta,
-                                          .exec = fs->exec,
-                                          .budget_bytes = 64u << 20,
-                                          .clock = &vs_clock_system };
-    assert_int_equal(upload_env_new(&fs->uploads, &uploads), 0);
+    rig_start_uploads(fs);
     assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->key, fs->ops), 0);
     collect_set_logged(fs->collect, UINT64_MAX); /* There is no log to wait for. */
     assert_int_equal(inode_table_new(&fs->inodes, fs, files_drop_state), 0);
     assert_int_equal(lost_files_keeper_new(fs, &fs->census), 0);
+}
+
+void rig_encrypt(struct rig *r)
+{
+    static struct crypt_key key = { { 1, 2, 3 } };
+
+    upload_env_free(r->fs.uploads);
+    chunk_reader_env(r->fs.reader)->key = r->fs.key = &key;
+    rig_start_uploads(&r->fs);
 }
 
 void rig_close(struct rig *r)

@@ -28,6 +28,8 @@ struct rig {
 
 void rig_open(struct rig *r);
 void rig_close(struct rig *r);
+/* Give the library a key. No file may be open for writing. */
+void rig_encrypt(struct rig *r);
 /* Let the clock run from now on: for a call that blocks until a timer expires. */
 void rig_start_clock(struct rig *r);
 

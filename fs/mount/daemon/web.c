@@ -3,6 +3,7 @@
 #include "fs/mount/daemon/web.h"
 #include "common/base/log.h"
 #include "common/base/sha.h"
+#include "common/os/core_dump.h"
 #include "common/os/memory_size.h"
 #include "common/text/charset.h"
 #include "fs/confine/own_files.h"
@@ -65,6 +66,7 @@ int web_serve(const char *mountpoint, int listen_fd, int parent_fd, char why[VS_
     int pair[2], r;
     pid_t helper = -1;
 
+    core_dump_omit_memory(); /* It has thumbnails and uploads, and the library may be encrypted. */
     fflush(NULL);
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) == 0)
         helper = fork();

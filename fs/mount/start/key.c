@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/crypt/key_source.h"
+#include "common/os/core_dump.h"
 #include "common/os/text_file.h"
 #include "meta/client/root_attr.h"
 #include "meta/client/trash_read.h"
@@ -120,6 +121,7 @@ int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES])
 
     if (fs->key != NULL) {
         fs->meta->encrypts = true;
+        core_dump_omit_memory();
         return 0;
     }
     r = root_attr_read(fs->meta, NS_KEYS_XATTR, &text);
@@ -139,6 +141,8 @@ int data_key_open(struct vsfs *fs, char why[VS_WHY_BYTES])
     else if (r == 0 && fs->opt.encrypt)
         r = key_make(fs, source, why);
     fs->meta->encrypts = fs->key != NULL;
+    if (fs->key != NULL) /* The caches have the content of files. */
+        core_dump_omit_memory();
     if (fs->key != NULL && !data_path_exists(fs, MARK_NAME))
         mark_put(fs);
     key_source_wipe(source);

@@ -20,6 +20,19 @@ bool repack_pays(const struct inode *i, const struct content *c)
            c->head.chunk_count > 2 * (c->size / CUT_TARGET_BYTES) + CHUNKS_TOLERATED;
 }
 
+bool repack_is_plain(const struct vsfs *fs, uint8_t kind)
+{
+    return fs->key != NULL && kind == NS_CONTENT_INLINE;
+}
+
+static bool inline_has_sha(const struct content *c, const uint8_t sha[VS_SHA256_BYTES])
+{
+    uint8_t own[VS_SHA256_BYTES];
+
+    vs_sha256(c->inline_bytes, (size_t)c->size, own);
+    return memcmp(own, sha, sizeof(own)) == 0;
+}
+
 /* Return the least number of fragments that one of these chunks may lose. */
 static unsigned least_parity(const struct mf_chunk *chunks, size_t count)
 {
@@ -28,6 +41,15 @@ static unsigned least_parity(const struct mf_chunk *chunks, size_t count)
     for (size_t k = 0; k < count; k++)
         least = chunks[k].red.m < least ? chunks[k].red.m : least;
     return least;
+}
+
+static bool has_less_parity(const struct commit *c)
+{
+    const struct wfile *w = c->w;
+
+    return w->base->kind == NS_CONTENT_CHUNKS &&
+           least_parity(c->chunks, c->chunk_count) <
+               least_parity(w->base_chunks, w->base_chunk_count);
 }
 
 static bool has_same_bytes(const struct commit *c)
@@ -53,9 +75,9 @@ static int repack_check(const struct commit *c)
     VS_ASSERT(is_repair || c->content.data_bytes == w->base->size);
     if (is_repair && !has_same_bytes(c))
         return -EILSEQ;
-    if (!is_repair && (c->sha == NULL || least_parity(c->chunks, c->chunk_count) <
-                                             least_parity(w->base_chunks, w->base_chunk_count)))
+    if (!is_repair && (c->sha == NULL || has_less_parity(c)))
         return -EAGAIN;
+    VS_ASSERT(w->base->kind != NS_CONTENT_INLINE || inline_has_sha(w->base, c->sha));
     r = open_writers_elsewhere(c->fs, c->inode->ino);
     return r > 0 ? -EBUSY : r;
 }
@@ -71,6 +93,10 @@ static int repack_enter(struct commit *c)
                           .content = c->content };
     int r;
 
+    if (c->w->base->kind == NS_CONTENT_INLINE) { /* NS_SWAP_REPACK only exchanges chunks. */
+        e.flags = NS_SWAP_CONTINUES;
+        e.content.flushed = c->w->marked_complete;
+    }
     VS_LOCK_SCOPE(&i->names); /* A new writer loads its base after the entry. */
     if (inode_state(i).has_wfile)
         return -EBUSY;
@@ -116,6 +142,8 @@ static bool is_due(struct vsfs *fs, struct inode *i, const struct content *c,
 {
     if (p->read != NULL)
         return c->kind == NS_CONTENT_CHUNKS;
+    if (repack_is_plain(fs, c->kind))
+        return true;
     return repack_pays(i, c) && partial_is_marked(fs, i->ino) == 0;
 }
 
@@ -128,6 +156,7 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
 
     if (r < 0)
         return r;
+    w->marked_complete = attr.flags & NS_F_FLUSHED;
     w->name_len = (uint8_t)at.len;
     memcpy(w->name, at.name, at.len);
     if (attr.version != version)
@@ -140,6 +169,15 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
     return r;
 }
 
+static bool is_repack_of(const struct content *old, const struct content *c, uint32_t flags)
+{
+    if (c->version != old->version + 1)
+        return false;
+    if (old->kind != NS_CONTENT_INLINE)
+        return (flags & NS_F_REPACKED) != 0;
+    return c->kind == NS_CONTENT_CHUNKS && c->head.has_sha && inline_has_sha(old, c->head.sha256);
+}
+
 /* The layers refer to the base only by offsets, and its bytes are the same. */
 bool repack_follow(struct vsfs *fs, struct inode *i, struct wfile *w)
 {
@@ -148,7 +186,7 @@ bool repack_follow(struct vsfs *fs, struct inode *i, struct wfile *w)
 
     if (old_base == NULL || content_load_wait(fs->meta, i->ino, &base, &attr) < 0)
         return false;
-    if ((attr.flags & NS_F_REPACKED) == 0 || attr.version != old_base->version + 1) {
+    if (!is_repack_of(old_base, base, attr.flags)) {
         content_put(base);
         return false;
     }

@@ -5,6 +5,9 @@
  * exchanges its chunks. Failure: until that entry, the file is unchanged, and the new chunks belong
  * to an upload session, which is aborted, or expires after a crash.
  *
+ * Earlier versions kept the small files of an encrypted library in the metadata, in plain. A repack
+ * moves such a file into a chunk. Its entry is a SWAP for which the trash keeps no version.
+ *
  * Writers go first. A repack ends as soon as the file is open for writing on this mount, and is not
  * committed while it is on another one. A writer on another mount that begins just before the entry
  * continues on the new chunks (repack_follow()).
@@ -26,6 +29,9 @@ struct repack {
 /* Say whether this content of `i` is complete and has no SHA-256, and was mostly written out of
  * order or has far more chunks than a copy. */
 bool repack_pays(const struct inode *i, const struct content *c);
+
+/* Say whether content of this kind (enum ns_content) of a regular file lacks the encryption. */
+bool repack_is_plain(const struct vsfs *fs, uint8_t kind);
 
 /* Repack this version of the file. 1: done; 0: it does not pay, or the file is incomplete. -EBUSY:
  * it is being written; -ESTALE: it has another version. A repair always pays; -EILSEQ: the copy has

@@ -7,11 +7,15 @@
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/write/parts.h"
 #include "fs/mount/write/repack.h"
+#include "meta/client/tree_walk.h"
 #include "meta/fence/id_fence.h"
 #include "meta/model/format.h"
 #include "meta/repair/heal_pace.h"
+#include <sys/stat.h>
 
-#define STEP_BYTES (UINT64_C(8) << 20) /* the speed is measured over so many */
+#define STEP_BYTES        (UINT64_C(8) << 20) /* the speed is measured over so many */
+#define WALK_PAUSE_NS_MIN VS_NS_PER_S
+#define WALK_PAUSE_NS_MAX (3600 * VS_NS_PER_S)
 
 struct queued_file {
     struct inode *inode; /* has a reference, which keeps its name known */
@@ -29,8 +33,10 @@ struct repacker {
     struct heal_pace pace;
     uint64_t step_bytes;
     int64_t step_began_ns;
-    pthread_mutex_t lock; /* guards the rest */
-    struct vs_list queue; /* ordered by `due_ns` */
+    int64_t walk_due_ns, walk_pause_ns;   /* of the walk for plain files; 0: none is needed */
+    uint64_t encrypted_files, busy_files; /* of the current walk */
+    pthread_mutex_t lock;                 /* guards the rest */
+    struct vs_list queue;                 /* ordered by `due_ns` */
     unsigned queued;
 };
 
@@ -97,6 +103,14 @@ static bool library_allows(struct vsfs *fs, uint64_t bytes)
            q.stats.brake[0] == '\0';
 }
 
+static int repack_inode(struct repacker *r, struct inode *i, uint64_t version)
+{
+    r->current = i;
+    r->step_bytes = 0;
+    r->step_began_ns = vs_now_ns(&vs_clock_system);
+    return repack_run(r->fs, i, version, &r->repack);
+}
+
 static void repack_file(struct repacker *r, const struct queued_file *f)
 {
     const struct inode_state at = inode_state(f->inode);
@@ -104,10 +118,7 @@ static void repack_file(struct repacker *r, const struct queued_file *f)
 
     if (!library_allows(r->fs, f->bytes))
         return;
-    r->current = f->inode;
-    r->step_bytes = 0;
-    r->step_began_ns = vs_now_ns(&vs_clock_system);
-    result = repack_run(r->fs, f->inode, f->version, &r->repack);
+    result = repack_inode(r, f->inode, f->version);
     if (result == 1)
         vs_info("%.*s: was written in pieces, and is now stored like a copy", (int)at.len, at.name);
     else if (result < 0 && result != -EBUSY && result != -ESTALE && result != -ENOENT &&
@@ -115,6 +126,57 @@ static void repack_file(struct repacker *r, const struct queued_file *f)
         vs_info("%.*s: was written in pieces, and cannot be stored again now (%s) -> it is "
                 "unchanged; the next attempt follows its next use",
                 (int)at.len, at.name, vs_err_text(result));
+}
+
+/* ---- plain files of an encrypted library ---- */
+
+static int encrypt_if_plain(void *arg, struct tree_walk_entry *entry)
+{
+    struct repacker *r = arg;
+    const struct ns_dirent *e = entry->dirent;
+    struct inode *i;
+    int result;
+
+    if (!vs_worker_sleep(&r->worker, 0))
+        return -ECANCELED;
+    if (!S_ISREG(e->attr.mode) || !repack_is_plain(r->fs, e->attr.content))
+        return 0;
+    if (!library_allows(r->fs, e->attr.size))
+        return -EAGAIN;
+    i = inode_get(r->fs->inodes, e->attr.ino);
+    if (i == NULL)
+        return -ENOMEM;
+    if (inode_state(i).len == 0) /* The nodes keep the name with the chunk. */
+        inode_set_name(i, entry->dir, e->name, e->name_len);
+    result = repack_inode(r, i, e->attr.version);
+    inode_put(r->fs->inodes, i);
+    if (result == -EBUSY || result == -ESTALE || result == -ENOENT) {
+        r->busy_files++;
+        return 0;
+    }
+    r->encrypted_files += result == 1;
+    return result < 0 ? result : 0;
+}
+
+static void encrypt_plain_files(struct repacker *r)
+{
+    const struct tree_walk library = {
+        .meta = r->fs->meta, .with_attr = true, .visit = encrypt_if_plain, .arg = r
+    };
+    int result;
+
+    r->encrypted_files = r->busy_files = 0;
+    result = tree_walk_run(&library, NS_INO_ROOT);
+    if (r->encrypted_files > 0)
+        vs_info("%llu small files were in the metadata in plain -> encrypted on the nodes",
+                (unsigned long long)r->encrypted_files);
+    if (result == 0 && r->busy_files == 0) {
+        r->walk_due_ns = 0;
+        return;
+    }
+    r->walk_due_ns = vs_now_ns(&vs_clock_system) + r->walk_pause_ns;
+    if (r->walk_pause_ns < WALK_PAUSE_NS_MAX)
+        r->walk_pause_ns *= 2;
 }
 
 /* ---- the queue ---- */
@@ -142,6 +204,10 @@ static void repacker_run(struct vs_worker *w)
     struct repacker *r = vs_container_of(w, struct repacker, worker);
     struct queued_file *f;
 
+    if (r->walk_due_ns != 0 && r->walk_due_ns <= vs_now_ns(&vs_clock_system))
+        encrypt_plain_files(r);
+    if (r->walk_due_ns != 0)
+        vs_worker_wake(w, r->walk_due_ns - vs_now_ns(&vs_clock_system));
     while (vs_worker_sleep(w, 0) && (f = take_due(r)) != NULL) {
         repack_file(r, f);
         queued_file_free(r, f);
@@ -198,9 +264,14 @@ int repacker_start(struct repacker **ret, struct vsfs *fs)
         return -ENOMEM;
     r->fs = fs;
     r->repack.progress = on_progress;
+    r->walk_pause_ns = WALK_PAUSE_NS_MIN;
+    if (fs->key != NULL && !fs->opt.read_only)
+        r->walk_due_ns = vs_now_ns(&vs_clock_system);
     vs_list_init(&r->queue);
     pthread_mutex_init(&r->lock, NULL);
     vs_worker_start(&r->worker, "vs-repack", VS_WORKER_NEVER, VS_WORKER_NEVER, repacker_run);
+    if (r->walk_due_ns != 0)
+        vs_worker_wake(&r->worker, WALK_PAUSE_NS_MIN);
     *ret = r;
     return 0;
 }

@@ -5,6 +5,9 @@
  * Like a repair, the work pauses while users keep the disks busy. Failure: the file is left as it
  * is until it is closed again. That is also so while a node is down, or space is short.
  *
+ * In an encrypted library it also walks the names after each start, and encrypts the small files
+ * that are in plain. The walk is repeated, with growing pauses, until it has left none.
+ *
  * Threads: its own; any may call the functions, which do not block, except for the stop. */
 #ifndef VS_FS_MOUNT_WRITE_REPACKER_H
 #define VS_FS_MOUNT_WRITE_REPACKER_H

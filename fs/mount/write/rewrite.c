@@ -136,8 +136,9 @@ static uint64_t commit_old_end(const struct commit *c)
     return c->old_count > 0 ? c->old[c->old_count - 1].end : 0;
 }
 
-/* Add the bytes after the durable chunks of a partial commit. Large chunks of the copy that the
- * last checkpoint has stored are used again, so that a slow writer costs little. */
+/* Add the bytes that no chunk has: those of an inline base, or after the durable chunks of a
+ * partial commit. Large chunks of the copy that the last checkpoint has stored are used again, so
+ * that a slow writer costs little. */
 static void commit_list_rest(struct commit *c)
 {
     const struct wfile *w = c->w;
@@ -181,8 +182,7 @@ static int commit_list_old(struct commit *c)
     }
     for (size_t k = c->tail_first; k < f->chunk_count; k++)
         commit_add_old(c, &f->chunks[k], c->size, upload_chunk_start_ms(w->tail, k));
-    if (c->is_paused || c->is_partial)
-        commit_list_rest(c);
+    commit_list_rest(c);
     return 0;
 }
 

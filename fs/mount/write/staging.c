@@ -9,6 +9,7 @@
 #include "common/base/log.h"
 #include "common/base/rand.h"
 #include "fs/mount/point/mount_unit.h"
+#include "fs/mount/write/staging_crypt.h"
 #include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -25,6 +26,7 @@
 struct staging {
     _Atomic int refs;
     int fd;
+    struct staging_crypt *crypt; /* NULL unless the library is encrypted */
     struct vsfs *fs;
     _Atomic uint64_t used; /* the part of fs->staging_used that belongs to this file */
 };
@@ -95,6 +97,7 @@ static int staging_open_named(struct vsfs *fs)
 int staging_new(struct staging **ret, struct vsfs *fs)
 {
     struct staging *s = calloc(1, sizeof(*s));
+    int r;
 
     if (s == NULL)
         return -ENOMEM;
@@ -106,9 +109,13 @@ int staging_new(struct staging **ret, struct vsfs *fs)
     else if (s->fd < 0)
         s->fd = -errno;
     if (s->fd < 0) {
-        int r = s->fd;
-
+        r = s->fd;
         free(s);
+        return r;
+    }
+    r = fs->key != NULL ? staging_crypt_new(&s->crypt, s->fd) : 0;
+    if (r < 0) {
+        staging_put(s);
         return r;
     }
     *ret = s;
@@ -156,32 +163,36 @@ void staging_put(struct staging *s)
     if (s == NULL || atomic_fetch_sub(&s->refs, 1) > 1)
         return;
     staging_uncount(s, atomic_load(&s->used));
+    staging_crypt_free(s->crypt);
     close(s->fd);
     free(s);
 }
 
-int staging_write(struct staging *s, uint64_t offset, const void *bytes, size_t len, uint64_t fresh)
+static int write_plain(struct staging *s, uint64_t offset, const void *bytes, size_t len)
 {
     size_t done = 0;
-    int r = 0;
 
-    if (fresh > 0) {
-        r = staging_count(s, fresh);
-        if (r < 0)
-            return r;
-    }
     while (done < len) {
         ssize_t n =
             pwrite(s->fd, (const uint8_t *)bytes + done, len - done, (off_t)(offset + done));
 
         if (n < 0 && errno == EINTR)
             continue;
-        if (n <= 0) {
-            r = n < 0 ? -errno : -EIO;
-            break;
-        }
+        if (n <= 0)
+            return n < 0 ? -errno : -EIO;
         done += (size_t)n;
     }
+    return 0;
+}
+
+int staging_write(struct staging *s, uint64_t offset, const void *bytes, size_t len, uint64_t fresh)
+{
+    int r = fresh > 0 ? staging_count(s, fresh) : 0;
+
+    if (r < 0)
+        return r;
+    r = s->crypt != NULL ? staging_crypt_write(s->crypt, offset, bytes, len)
+                         : write_plain(s, offset, bytes, len);
     if (r < 0)
         staging_uncount(s, fresh);
     return r;
@@ -191,6 +202,8 @@ int staging_read(struct staging *s, uint64_t offset, void *dst, size_t len)
 {
     size_t done = 0;
 
+    if (s->crypt != NULL)
+        return staging_crypt_read(s->crypt, offset, dst, len);
     while (done < len) {
         ssize_t n = pread(s->fd, (uint8_t *)dst + done, len - done, (off_t)(offset + done));
 
@@ -206,7 +219,7 @@ int staging_read(struct staging *s, uint64_t offset, void *dst, size_t len)
     return 0;
 }
 
-void staging_punch(struct staging *s, uint64_t start, uint64_t end, uint64_t staged)
+static void punch_plain(struct staging *s, uint64_t start, uint64_t end)
 {
     struct stat st;
 
@@ -217,5 +230,13 @@ void staging_punch(struct staging *s, uint64_t start, uint64_t end, uint64_t sta
     if (end > start)
         (void)fallocate(s->fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, (off_t)start,
                         (off_t)(end - start));
+}
+
+void staging_punch(struct staging *s, uint64_t start, uint64_t end, uint64_t staged)
+{
+    if (s->crypt != NULL)
+        staging_crypt_punch(s->crypt, start, end);
+    else
+        punch_plain(s, start, end);
     staging_uncount(s, staged);
 }

@@ -1,5 +1,6 @@
 /* staging: keeps written bytes that cannot be streamed to the stores yet, in one nameless sparse
- * file per write state in DATA/staging. Offsets are those of the written file.
+ * file per write state in DATA/staging. Offsets are those of the written file. In an encrypted
+ * library the file is encrypted (fs/mount/write/staging_crypt.h).
  *
  * They are not durable: after a crash the file has its last committed version. All staging files
  * together have at most opt.staging_bytes_max bytes, which fs->staging_used counts; beyond that a

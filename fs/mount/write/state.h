@@ -59,6 +59,7 @@ struct wfile {
     uint8_t name_len;
     char name[NS_NAME_BYTES_MAX];
     bool prefers_nodes; /* for a small file; as decided when the state was made */
+    bool is_encrypted;  /* whether the library is */
     pthread_mutex_t lock;
     pthread_cond_t idle; /* signalled when `busy` becomes false */
     bool busy;
@@ -107,13 +108,16 @@ struct wfile {
     struct wfile_partial partial;
 };
 
-/* Return the size up to which the file is stored in the metadata. One that is there already stays.
- * The caller holds the lock or is the owner. */
+/* Return the size up to which the file is stored in the metadata. One that is there already stays,
+ * except in an encrypted library, because the metadata is not encrypted. The caller holds the lock
+ * or is the owner. */
 static inline uint32_t wfile_inline_max(const struct wfile *w)
 {
     const bool is_in_metadata = w->base != NULL && w->base->kind == NS_CONTENT_INLINE &&
                                 w->base->size > SMALL_FILES_TINY_BYTES;
 
+    if (w->is_encrypted)
+        return 0;
     return w->prefers_nodes && !is_in_metadata ? SMALL_FILES_TINY_BYTES : NS_INLINE_BYTES_MAX;
 }
 

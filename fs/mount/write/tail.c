@@ -28,7 +28,8 @@ int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t
                                     .name_len = w->name_len,
                                     .offset = start,
                                     .live_cut = start == 0 && kind != WFILE_UPLOAD_PARTIAL,
-                                    .allow_inline = start == 0 && kind == WFILE_UPLOAD_TAIL,
+                                    .allow_inline =
+                                        start == 0 && kind == WFILE_UPLOAD_TAIL && !w->is_encrypted,
                                     .inline_bytes_max = wfile_inline_max(w) };
     int r;
 

@@ -78,6 +78,7 @@ static struct wfile *wfile_new(struct vsfs *fs, const struct inode *i)
         return NULL;
     *w = (struct wfile){ .refs = 1, .handles = 1, .record = i->record };
     w->prefers_nodes = fs->small_files_go_to_nodes;
+    w->is_encrypted = fs->key != NULL;
     checkpoint_timer_init(&w->partial.timer, fs->checkpoints, i->ino);
     pthread_mutex_init(&w->lock, NULL);
     pthread_cond_init(&w->idle, NULL);

@@ -11,6 +11,7 @@ umask 022
 
 refute "$VSTACKFS" up --dir "$DATA" --encrypt --key-file "$CASE_DIR/a,b.key"
 cl_up --nodes 6 --repair-after 1 --encrypt --key-file "$CASE_DIR/a,b.key"
+echo "$sentence" >"$MNT/small.txt"
 cp "$WORK/diary.txt" "$MNT/inbox/"
 published "$MNT/diary.txt"
 same "$WORK/diary.txt" "$MNT/diary.txt"
@@ -52,7 +53,7 @@ cl_empty n2
 await "$PATIENCE_S" status_is '"\(.nodes[] | select(.id == "n2") | .state) \(.chunks_degraded)"' "down 0"
 await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
 ! grep -rlaF -e "$sentence" -e diary.txt "$DATA/nodes" || fail "these nodes show something"
-! grep -rlaF "$sentence" "$DATA" || fail "these files show a film"
+! grep -rlaF "$sentence" "$DATA" || fail "these files show a film or a small file"
 ! grep -rlaF 'correct horse battery' "$DATA" "$CASE_DIR"/*.data "$CASE_DIR"/vstackfs.* || fail "these files show the passphrase"
 for pid in $(our_node_pids; our_pids); do
     ! grep -qaF 'correct horse battery' "/proc/$pid/cmdline" "/proc/$pid/environ" || fail "process $pid shows the passphrase"

@@ -39,7 +39,7 @@ for file in "$WORK/diary.txt" "$MNT/Secret Season/diary.txt"; do
 done
 await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
 ! shows "$DATA/nodes" || fail "these stores show something"
-! grep -rlaF "$sentence$sentence" "$DATA" || fail "these files show a film"
+! grep -rlaF "$sentence" "$DATA" || fail "these files show a film or a small file"
 { cat "$CASE_DIR/first.key"; printf 'correct horse battery' | sha256sum | cut -c1-64; } >"$WORK/secrets"
 ! grep -rlaF -f "$WORK/secrets" "$DATA" "$CASE_DIR"/vstackfs.* || fail "these files show the passphrase"
 for pid in $(our_pids); do

@@ -278,6 +278,8 @@ static void step(struct model *m)
 static void run(struct model *m, uint64_t seed, unsigned steps)
 {
     vs_rand_init(&m->rand, seed);
+    if (seed % 3 == 0)
+        rig_encrypt(&m->rig);
     m->i = rig_create(&m->rig, NS_INO_ROOT, NAME);
     for (unsigned n = 0; n < steps; n++) {
         step(m);

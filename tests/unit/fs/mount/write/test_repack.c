@@ -15,6 +15,7 @@
 #define NAME        "download.bin"
 #define PIECE_BYTES ((size_t)256 << 10)
 #define PIECES      24
+#define SMALL_BYTES 3000
 #define MOUNT_ID    7
 #define FILE_BYTES  (PIECES * PIECE_BYTES)
 
@@ -169,6 +170,87 @@ static void the_checkpoint_of_a_writer_follows_a_repack(void **state)
     check_writer_follows(*state, WFILE_CHECKPOINT);
 }
 
+/* ---- small files that are in plain in an encrypted library ---- */
+
+static void store_plain(struct rig *r)
+{
+    rig_store(r, NS_INO_ROOT, NAME, r->bytes, SMALL_BYTES);
+    assert_int_equal(rig_stored_attr(r, NS_INO_ROOT, NAME).content, NS_CONTENT_INLINE);
+    assert_int_equal(repack_with(r, go_on), 0);
+    rig_encrypt(r);
+}
+
+static void check_encrypted(struct rig *r, size_t bytes)
+{
+    assert_int_equal(rig_stored_attr(r, NS_INO_ROOT, NAME).content, NS_CONTENT_CHUNKS);
+    rig_check_stored(r, NAME, r->bytes, bytes);
+    rig_check_no_leak(r);
+}
+
+static void a_plain_file_moves_into_a_chunk_and_keeps_its_time(void **state)
+{
+    struct rig *r = *state;
+    struct ns_attr before, after;
+
+    store_plain(r);
+    before = rig_stored_attr(r, NS_INO_ROOT, NAME);
+    assert_int_equal(repack_with(r, go_on), 1);
+    after = rig_stored_attr(r, NS_INO_ROOT, NAME);
+    assert_true(after.mtime.s == before.mtime.s && after.mtime.ns == before.mtime.ns);
+    assert_int_equal(after.flags & NS_F_FLUSHED, before.flags & NS_F_FLUSHED);
+    assert_int_equal(repack_with(r, go_on), 0);
+    check_encrypted(r, SMALL_BYTES);
+}
+
+static void a_plain_file_stays_if_its_chunk_cannot_be_stored(void **state)
+{
+    struct rig *r = *state;
+
+    store_plain(r);
+    rig_stores_down(r, RIG_STORES, true);
+    assert_true(repack_with(r, go_on) < 0);
+    rig_check_stored(r, NAME, r->bytes, SMALL_BYTES);
+}
+
+enum plain_edit { EDIT_PATCHES, EDIT_APPENDS, EDIT_TRUNCATES };
+
+static void check_edit_of_plain(enum plain_edit edit, enum wfile_flush how, bool meets_repack)
+{
+    const size_t at = edit == EDIT_APPENDS ? SMALL_BYTES : 100;
+    size_t size = edit == EDIT_APPENDS ? SMALL_BYTES + 10 : SMALL_BYTES;
+    struct inode *i;
+    struct rig *r;
+
+    assert_int_equal(rig_setup((void **)&r), 0);
+    store_plain(r);
+    i = rig_open_file(r, NS_INO_ROOT, NAME, false);
+    if (edit == EDIT_TRUNCATES) {
+        size = at;
+        assert_int_equal(wfile_truncate(&r->fs, i, size), 0);
+    } else {
+        memcpy(r->bytes + at, r->other, 10);
+        rig_write_all(r, i, at, r->bytes + at, 10);
+    }
+    if (meets_repack)
+        repack_elsewhere(r, i);
+    r->clock.ahead_ns += PARTIAL_INTERVAL_S * VS_NS_PER_S;
+    assert_int_equal(wfile_flush(&r->fs, i, how), 0);
+    assert_int_equal(rig_release(r, i), 0);
+    check_encrypted(r, size);
+    assert_int_equal(rig_teardown((void **)&r), 0);
+}
+
+static void any_edit_encrypts_a_plain_file_also_if_it_meets_a_repack(void **state)
+{
+    (void)state;
+    for (enum plain_edit edit = EDIT_PATCHES; edit <= EDIT_TRUNCATES; edit++) {
+        check_edit_of_plain(edit, WFILE_FSYNC, false);
+        check_edit_of_plain(edit, WFILE_FSYNC, true);
+        check_edit_of_plain(edit, WFILE_CHECKPOINT, false);
+        check_edit_of_plain(edit, WFILE_CHECKPOINT, true);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -178,6 +260,9 @@ int main(void)
         RIG_TEST(a_repack_that_fails_or_is_weaker_changes_nothing),
         RIG_TEST(the_fsync_of_a_writer_follows_a_repack),
         RIG_TEST(the_checkpoint_of_a_writer_follows_a_repack),
+        RIG_TEST(a_plain_file_moves_into_a_chunk_and_keeps_its_time),
+        RIG_TEST(a_plain_file_stays_if_its_chunk_cannot_be_stored),
+        cmocka_unit_test(any_edit_encrypts_a_plain_file_also_if_it_meets_a_repack),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,8 @@
 /* Rules of fs/mount/write/staging: what is staged reads back, is counted, is bounded, and leaves no
  * trace. */
+#include "common/base/rand.h"
 #include "fs/mount/write/staging.h"
+#include "fs/mount/write/staging_crypt.h"
 #include "fs/mount/write/state.h"
 #include "tests/support/temp_dir.h"
 #include <dirent.h>
@@ -163,6 +165,69 @@ static void a_limit_that_was_given_stays(void **state)
     assert_int_equal(f->fs.opt.staging_bytes_max, 1u << 20);
 }
 
+/* ---- in an encrypted library ---- */
+
+#define CRYPT_TEST_BYTES ((size_t)6 * STAGING_PAGE_DATA_BYTES)
+
+static int open_crypt(struct fixture *f, struct staging_crypt **ret)
+{
+    const int fd = openat(f->fs.staging_fd, "pages", O_RDWR | O_CREAT, 0600);
+
+    assert_true(fd >= 0);
+    assert_int_equal(staging_crypt_new(ret, fd), 0);
+    return fd;
+}
+
+static void encrypted_ranges_leave_their_neighbours_alone(void **state)
+{
+    uint8_t want[CRYPT_TEST_BYTES] = { 0 }, got[CRYPT_TEST_BYTES];
+    struct staging_crypt *c;
+    const int fd = open_crypt(*state, &c);
+    struct vs_rand rand;
+
+    vs_rand_init(&rand, 1);
+    assert_int_equal(staging_crypt_write(c, sizeof(want) - 1, want, 1), 0);
+    for (unsigned n = 1; n < 500; n++) {
+        const size_t at = vs_rand_below(&rand, sizeof(want));
+        const size_t len = 1 + vs_rand_below(&rand, sizeof(want) - at);
+
+        memset(want + at, n % 3 == 0 ? 0 : (int)n, len);
+        if (n % 3 == 0)
+            staging_crypt_punch(c, at, at + len);
+        else
+            assert_int_equal(staging_crypt_write(c, at, want + at, len), 0);
+        assert_int_equal(staging_crypt_read(c, 0, got, sizeof(got)), 0);
+        assert_memory_equal(got, want, sizeof(want));
+    }
+    assert_int_equal(staging_crypt_read(c, sizeof(want), got, 1), -EIO);
+    assert_int_equal(staging_crypt_write(c, WFILE_BYTES_MAX - 1, want, 1), -EFBIG);
+    staging_crypt_free(c);
+    close(fd);
+}
+
+static void encrypted_pages_hide_their_bytes_are_checked_and_are_freed(void **state)
+{
+    uint8_t bytes[CRYPT_TEST_BYTES], first[STAGING_PAGE_BYTES], again[STAGING_PAGE_BYTES];
+    struct staging_crypt *c;
+    const int fd = open_crypt(*state, &c);
+
+    memset(bytes, 'x', sizeof(bytes));
+    assert_int_equal(staging_crypt_write(c, 0, bytes, sizeof(bytes)), 0);
+    assert_int_equal(pread(fd, first, sizeof(first), 0), sizeof(first));
+    assert_null(memmem(first, sizeof(first), bytes, 8));
+    assert_int_equal(staging_crypt_write(c, 0, bytes, 1), 0);
+    assert_int_equal(pread(fd, again, sizeof(again), 0), sizeof(again));
+    assert_memory_not_equal(first + 100, again + 100, 100);
+    assert_int_equal(pwrite(fd, first, sizeof(first), STAGING_PAGE_BYTES), sizeof(first));
+    assert_int_equal(staging_crypt_read(c, STAGING_PAGE_DATA_BYTES, again, 1), -EIO);
+    assert_int_equal(staging_crypt_write(c, 0, bytes, sizeof(bytes)), 0);
+    for (size_t at = 0; at < sizeof(bytes); at += 1000)
+        staging_crypt_punch(c, at, at + 1000);
+    assert_int_equal(lseek(fd, 0, SEEK_DATA), -1);
+    staging_crypt_free(c);
+    close(fd);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -174,6 +239,8 @@ int main(void)
         T(reading_what_was_never_staged_is_an_error),
         T(a_start_removes_leftovers_only_and_sets_a_limit),
         T(a_limit_that_was_given_stays),
+        T(encrypted_ranges_leave_their_neighbours_alone),
+        T(encrypted_pages_hide_their_bytes_are_checked_and_are_freed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
