@@ -77,7 +77,8 @@ static int media_probe(struct vsfs *fs, struct content *c, struct cutter_probe_r
         at = inode_state(i);
     inode_put(fs->inodes, i);
     *ret = (struct cutter_probe_result){ .keyframe_count = 0 };
-    if (fs->cutter == NULL)
+    /* Only its encryption keeps such a file out of the metadata, where none is examined. */
+    if (fs->cutter == NULL || (fs->key != NULL && c->size <= NS_INLINE_BYTES_MAX))
         return 0;
     r = cutter_probe(fs->cutter, c->size, media_read, &mr, ret);
     if (mr.failed < 0) {
