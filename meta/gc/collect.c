@@ -443,6 +443,13 @@ int collect_allow_removals(struct collect *c)
     return 0;
 }
 
+bool collect_has_allowed_removals(struct collect *c)
+{
+    VS_LOCK_SCOPE(&c->lock);
+
+    return !node_set_is_empty(&c->forced) || !node_set_is_empty(&c->postponed);
+}
+
 int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed)
 {
     struct collect_audit a;

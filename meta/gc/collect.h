@@ -58,6 +58,8 @@ void collect_audit(struct collect *c, unsigned i);
  * the audits wait until the nodes have a snapshot of this metadata. If space is needed before
  * then, they remove only the chunks of files, and the rest after that snapshot. */
 int collect_allow_removals(struct collect *c);
+/* Return whether those audits have not all ended yet. Threads: any. */
+bool collect_has_allowed_removals(struct collect *c);
 /* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
  * blocks. */
 int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed);

@@ -8,6 +8,7 @@
 #include "meta/rescue/note_decrypt.h"
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define CHUNK_SAMPLES 8 /* of a segment; in a bucket each costs a listing */
 
@@ -15,6 +16,7 @@ struct search {
     const struct collect_env *env;
     const struct crypt_key *key;
     struct unknown_files *found;
+    unsigned entry; /* of the node that is being searched */
 };
 
 /* 1: the id has no register; 0: it has one; or an error. */
@@ -96,6 +98,8 @@ static int has_unknown_content(const struct search *s, const struct segment_note
     if (chunks == NULL)
         return -ENOMEM;
     count = mf_segment_decode(note->segment, note->segment_len, chunks);
+    if (count < 0)
+        return count;
     for (int i = 0; i < count && samples < CHUNK_SAMPLES; i++) {
         const int r = vs_id_is_zero(&chunks[i].id) ? 0 : is_unregistered(s, &chunks[i].id);
 
@@ -125,19 +129,30 @@ static int is_being_committed(const struct search *s, const struct vs_id *segmen
     return r < 0 ? r : r == 0;
 }
 
-static void file_add(struct unknown_files *files, const struct vs_id *segment,
+/* Two histories may give one inode number to different files. */
+static bool is_same_file(const struct unknown_file *f, const struct file_about *about)
+{
+    if (f->is_unreadable || f->ino != about->ino || strlen(f->name) != about->name_len)
+        return false;
+    return about->name_len == 0 || memcmp(f->name, about->name, about->name_len) == 0;
+}
+
+static void file_add(const struct search *s, const struct vs_id *segment,
                      const struct file_about *about)
 {
+    struct unknown_files *files = s->found;
     struct unknown_file *f = files->of;
     struct mf_head head;
 
-    while (f < files->of + files->count && f->ino != about->ino)
+    while (f < files->of + files->count && !is_same_file(f, about))
         f++;
     if (f == files->of + files->count)
         files->count++;
     else if (f->session >= about->session)
         return;
-    *f = (struct unknown_file){ .segment = *segment, .ino = about->ino, .session = about->session };
+    *f = (struct unknown_file){
+        .segment = *segment, .ino = about->ino, .session = about->session, .entry = s->entry
+    };
     snprintf(f->name, sizeof(f->name), "%.*s", (int)about->name_len,
              about->name_len > 0 ? about->name : "");
     if (mf_head_decode(about->head, about->head_len, &head) < 0)
@@ -158,7 +173,7 @@ static int note_examine(const struct search *s, const struct vs_id *segment,
         return r;
     r = is_being_committed(s, segment, note->about.session);
     if (r == 0)
-        file_add(s->found, segment, &note->about);
+        file_add(s, segment, &note->about);
     return r < 0 ? r : 0;
 }
 
@@ -167,20 +182,62 @@ static int copy_examine(const struct search *s, struct chunk_store *store,
 {
     struct vs_buf bytes = { 0 };
     struct segment_note note;
-    int r;
+    int r = copy_read(s, store, key, &bytes);
 
-    for (unsigned i = 0; i < s->found->count; i++)
-        if (vs_id_cmp(&s->found->of[i].segment, &key->chunk) == 0)
-            return 0;
-    r = copy_read(s, store, key, &bytes);
     if (r == 0)
         r = segment_note_decode(bytes.data, bytes.len, &note);
-    if (r == -ENOENT || r == -VS_ECORRUPT || r == -VS_EDOWN) /* Other nodes have further copies. */
-        r = 0;
-    else if (r == 0)
+    if (r == 0)
         r = note_examine(s, &key->chunk, &note);
     vs_buf_close(&bytes);
     return r;
+}
+
+static bool needs_other_copy(int r)
+{
+    return r == -ENOENT || r == -VS_ECORRUPT || r == -VS_EDOWN;
+}
+
+/* Examine the first copy that can be read. -VS_ECORRUPT: there is none. */
+static int other_copies_examine(const struct search *s, const struct vs_id *segment)
+{
+    const struct frag_key before = { .chunk = *segment };
+    struct store_set *stores = s->env->stores;
+    struct frag_key keys[VS_EC_N_MAX];
+
+    for (unsigned i = 0; i < stores->count; i++) {
+        struct chunk_store *store = atomic_load(&stores->entries[i].store);
+        const bool is_member = store != NULL && !store_set_is_removed(stores, i);
+        const int count = is_member ? collect_list(store, &before, keys, VS_EC_N_MAX) : 0;
+
+        for (int k = 0; k < count && vs_id_cmp(&keys[k].chunk, segment) == 0; k++) {
+            const int r = copy_examine(s, store, &keys[k]);
+
+            if (!needs_other_copy(r))
+                return r;
+        }
+    }
+    return -VS_ECORRUPT;
+}
+
+static int segment_examine(const struct search *s, struct chunk_store *store,
+                           const struct frag_key *key)
+{
+    struct unknown_files *files = s->found;
+    int r;
+
+    for (unsigned i = 0; i < files->count; i++)
+        if (vs_id_cmp(&files->of[i].segment, &key->chunk) == 0)
+            return 0;
+    r = copy_examine(s, store, key);
+    if (r == -ENOENT) /* It was deleted since the listing. Other nodes list their own copies. */
+        return 0;
+    if (needs_other_copy(r))
+        r = other_copies_examine(s, &key->chunk);
+    if (r != -VS_ECORRUPT)
+        return r;
+    files->of[files->count++] =
+        (struct unknown_file){ .segment = key->chunk, .entry = s->entry, .is_unreadable = true };
+    return 0;
 }
 
 /* ---- the nodes ---- */
@@ -214,7 +271,7 @@ static int page_search(const struct search *s, struct chunk_store *store, struct
     r = meta_regs_read(s->env->meta, p->segments, n, p->regs);
     for (uint32_t i = 0; r == 0 && i < n && !is_full(s); i++)
         if (p->regs[i].status == -ENOENT)
-            r = copy_examine(s, store, &p->copies[i]);
+            r = segment_examine(s, store, &p->copies[i]);
     meta_regs_close(p->regs, n);
     return r;
 }
@@ -242,7 +299,7 @@ int unknown_files_find(const struct collect_env *env, const struct crypt_key *ke
                        struct unknown_files *ret)
 {
     VS_AUTO_FREE struct page *page = calloc(1, sizeof(*page));
-    const struct search s = { .env = env, .key = key, .found = ret };
+    struct search s = { .env = env, .key = key, .found = ret };
     int r = 0;
 
     if (page == NULL)
@@ -251,6 +308,7 @@ int unknown_files_find(const struct collect_env *env, const struct crypt_key *ke
     for (unsigned i = 0; r == 0 && i < env->stores->count; i++) {
         struct chunk_store *store = atomic_load(&env->stores->entries[i].store);
 
+        s.entry = i;
         if (store != NULL && !store_set_is_removed(env->stores, i))
             r = node_search(&s, store, page);
     }

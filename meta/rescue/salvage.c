@@ -94,9 +94,9 @@ static int salvage_begin(struct salvage *s)
 static int salvage_all(struct salvage *s)
 {
     static int (*const steps[])(struct salvage * s) = {
-        salvage_check_target, salvage_stores_open,    salvage_notes_read,
-        salvage_begin,        salvage_histories_load, salvage_regs_make,
-        salvage_nodes_record, salvage_base_end,       salvage_histories_mark,
+        salvage_check_target,   salvage_stores_open,      salvage_notes_read, salvage_begin,
+        salvage_histories_load, salvage_unclaimed_settle, salvage_regs_make,  salvage_nodes_record,
+        salvage_base_end,       salvage_histories_mark,
     };
     int r = 0;
 
@@ -126,6 +126,7 @@ int salvage_run(const struct salvage_config *config, struct salvage_result *resu
         vs_buf_close(&s->fallback.keys);
         lineage_close(&s->history.lineage);
         lineage_close(&s->known);
+        salvage_evidence_close(s);
         free(s->log.records);
         free(s->log.spans.at);
         free(s->snapshots);

@@ -287,6 +287,26 @@ int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret)
     return r < 0 ? salvage_write_check(s, r) : answer.status;
 }
 
+int salvage_edit(struct salvage *s, salvage_edit_fn *edit, void *arg)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct ns_tx tx = { .kv = s->rebuild.ns };
+    int r = kv_batch_new(&tx.batch);
+
+    if (r == 0)
+        r = ns_tx_load(&tx, &key, &tx.state);
+    if (r == 0)
+        r = edit(&tx, arg);
+    if (r == 0) {
+        ns_tx_store(&tx, &key, &tx.state);
+        r = tx.fail < 0 ? tx.fail : salvage_write_check(s, kv_write(tx.kv, tx.batch, false));
+    }
+    kv_batch_free(tx.batch);
+    vs_buf_close(&tx.in);
+    vs_buf_close(&tx.out);
+    return r < 0 ? r : salvage_applier_renew(s);
+}
+
 int salvage_base_ready(struct salvage *s)
 {
     int r = base_prepare(s);

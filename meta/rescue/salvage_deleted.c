@@ -1,9 +1,9 @@
-/* Removes the files that were deleted for good after the last change that the salvage knows.
+/* Removes the files that another history has deleted for good, and the items of the trash whose
+ * purge the log lacks.
  *
- * Happy path: a file of which no node has anything loses its names, and an item whose chunk lists
- * are gone leaves the trash. Only the new namespace changes, so a later salvage with more nodes can
- * still find them. Failure: a file that cannot be removed stays, and is reported as lost with the
- * other incomplete ones (salvage_regs.c). */
+ * Happy path: a file whose deletion is on record (salvage_evidence.c), and of which no node has
+ * anything, loses its names. Failure: any other file stays, and is reported as lost with the
+ * incomplete ones (salvage_regs.c). A later salvage with more nodes completes it. */
 #include "common/base/array.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -35,6 +35,12 @@ bool salvage_numbers_have(const struct salvage_numbers *l, uint64_t number)
     return l->count > 0 && bsearch(&number, l->at, l->count, sizeof(number), u64_cmp) != NULL;
 }
 
+void salvage_numbers_sort(struct salvage_numbers *l)
+{
+    if (l->count > 0)
+        qsort(l->at, l->count, sizeof(*l->at), u64_cmp);
+}
+
 int salvage_numbers_add(struct salvage_numbers *l, uint64_t number)
 {
     if (vs_array_room(l->at, l->count, l->cap) < 0)
@@ -45,19 +51,43 @@ int salvage_numbers_add(struct salvage_numbers *l, uint64_t number)
 
 /* ---- files ---- */
 
-/* An old version shares segments with its successor, so one missing segment suffices in the trash.
+static bool has_copies(const struct salvage *s, const struct vs_id *segment)
+{
+    uint64_t copies = 0;
+
+    for (unsigned i = 0; copies == 0 && i < s->store_count; i++)
+        (void)sb_scan_find(&s->stores[i].scan, segment, NULL, &copies);
+    return copies > 0;
+}
+
+static bool segment_was_deleted(const struct salvage *s, const struct ns_inode *inode,
+                                const struct vs_id *segment)
+{
+    const bool is_in_trash = inode->attr.nlink == 0;
+
+    if (has_copies(s, segment)) /* They may all be damaged. */
+        return false;
+    /* The trash is the record of this deletion. Full nodes do not wait for the log of its purge. */
+    if (is_in_trash && s->absent_count == 0)
+        return true;
+    return salvage_evidence_has_deletion(s, segment, stamp_or_root(inode->stamp, s->history.root));
+}
+
+/* An old version shares segments with its successor, so one deleted segment suffices in the trash.
  */
-static bool was_deleted(const struct salvage *s, const struct ns_attr *attr,
+static bool was_deleted(const struct salvage *s, const struct ns_inode *inode,
                         const struct mf_head *head)
 {
-    uint32_t missing = 0;
+    uint32_t deleted = 0;
 
     for (uint32_t i = 0; i < head->segment_count; i++)
-        missing += salvage_note_find(s, &head->segments[i].id) == NULL;
-    if (missing == 0 || salvage_may_be_elsewhere(s))
+        if (salvage_note_find(s, &head->segments[i].id) == NULL)
+            deleted += segment_was_deleted(s, inode, &head->segments[i].id);
+    if (deleted == 0)
         return false;
-    return attr->nlink == 0 ||
-           (missing == head->segment_count && !salvage_inode_seen(s, attr->ino));
+    if (inode->attr.nlink == 0)
+        return true;
+    return deleted == head->segment_count && !salvage_inode_seen(s, inode->attr.ino);
 }
 
 static int names_remove(struct salvage *s, uint64_t ino)
@@ -77,8 +107,7 @@ static int names_remove(struct salvage *s, uint64_t ino)
             return r;
     }
     if (r == 0)
-        salvage_say(s, SALVAGE_INFO, "%s: removed after the metadata snapshot; it stays removed",
-                    path);
+        salvage_say(s, SALVAGE_INFO, "%s: another history has deleted it for good", path);
     return r;
 }
 
@@ -87,16 +116,20 @@ static int file_remove_if_deleted(struct salvage *s, uint64_t ino)
 {
     struct meta_req req = { .op = META_CONTENT, .ino = ino };
     struct ns_entry forget = { .kind = NS_E_FORGET, .ino = ino };
+    const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
+    struct ns_inode inode;
     struct mf_head head;
     bool is_deleted;
-    int r = ns_read(s->rebuild.ns, &req);
+    int r = ns_read_record(s->rebuild.ns, &key, NULL, &inode);
 
+    if (r == 0)
+        r = ns_read(s->rebuild.ns, &req);
     if (r == 0)
         r = mf_head_decode(req.bytes.data, req.bytes.len, &head);
     vs_buf_close(&req.bytes);
     if (r < 0)
         return r;
-    is_deleted = was_deleted(s, &req.attr, &head);
+    is_deleted = was_deleted(s, &inode, &head);
     mf_head_close(&head);
     if (!is_deleted)
         return 0;
@@ -136,30 +169,28 @@ static int record_item(void *arg, const uint8_t *key, size_t key_len, const uint
     return salvage_numbers_add(&search->seqs, t.seq);
 }
 
+struct record_purge {
+    const struct salvage_numbers *deleted;
+    uint64_t seq;
+};
+
 /* The record stays without its content, as when the trash yields space. No journal entry does this
  * for a single record. */
-static int record_purge(struct salvage *s, struct ns_tx *tx, const struct salvage_numbers *deleted,
-                        uint64_t seq)
+static int record_purge(struct ns_tx *tx, void *arg)
 {
-    const struct ns_key key = ns_key(NS_T_STATE);
+    const struct record_purge *purge = arg;
     struct vs_buf texts = { 0 };
     struct trash_record was, t;
     struct trash_state trash;
-    int r = ns_tx_load(tx, &key, &tx->state);
+    const int r = ns_trash_load(tx, &trash) ? ns_trash_get(tx, purge->seq, &texts, &was) : -ENOENT;
 
-    if (r == 0)
-        r = ns_trash_load(tx, &trash) ? ns_trash_get(tx, seq, &texts, &was) : -ENOENT;
     if (r == 0) {
-        VS_ASSERT(salvage_numbers_have(deleted, salvage_trash_inode(&was)));
+        VS_ASSERT(salvage_numbers_have(purge->deleted, salvage_trash_inode(&was)));
         t = was;
         (void)ns_trash_unkeep(tx, &trash, &t, true);
         ns_trash_put(tx, &trash, &was, &t);
         ns_trash_store(tx, &trash);
-        ns_tx_store(tx, &key, &tx->state);
-        r = tx->fail < 0 ? tx->fail : salvage_write_check(s, kv_write(tx->kv, tx->batch, false));
     }
-    kv_batch_clear(tx->batch);
-    tx->fail = 0;
     vs_buf_close(&texts);
     return r;
 }
@@ -168,13 +199,10 @@ static int trash_purge(struct salvage *s, const struct salvage_numbers *deleted)
 {
     const struct ns_key log = ns_key(NS_T_TRASH_LOG);
     struct record_search search = { .inodes = deleted };
-    struct ns_tx tx = { .kv = s->rebuild.ns };
-    int r = kv_batch_new(&tx.batch);
+    int r = ns_read_prefix(s->rebuild.ns, &log, record_item, &search);
 
-    if (r == 0)
-        r = ns_read_prefix(s->rebuild.ns, &log, record_item, &search);
     for (size_t i = 0; r == 0 && i < search.seqs.count; i++) {
-        r = record_purge(s, &tx, deleted, search.seqs.at[i]);
+        r = salvage_edit(s, record_purge, &(struct record_purge){ deleted, search.seqs.at[i] });
         if (r == 0 || salvage_is_fatal(r))
             continue;
         salvage_say(s, SALVAGE_LOST, "record %llu of the trash has lost its content: %s",
@@ -182,10 +210,7 @@ static int trash_purge(struct salvage *s, const struct salvage_numbers *deleted)
         r = 0;
     }
     free(search.seqs.at);
-    kv_batch_free(tx.batch);
-    vs_buf_close(&tx.in);
-    vs_buf_close(&tx.out);
-    return r < 0 ? r : salvage_applier_renew(s);
+    return r;
 }
 
 int salvage_deleted_remove(struct salvage *s, const struct salvage_numbers *inodes,

@@ -15,7 +15,7 @@
 #include "meta/model/name.h"
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
-#include "meta/rescue/salvage_impl.h"
+#include "meta/rescue/salvage_holds.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -318,6 +318,9 @@ static int merge_swap(struct merge *m, const struct meta_req *now)
 {
     struct ns_entry e = { .kind = NS_E_SWAP,
                           .ino = m->about->ino,
+                          .parent = m->about->parent,
+                          .name = m->about->name,
+                          .name_len = m->about->name_len,
                           .now = m->about->mtime,
                           .base_version = now->attr.version };
     int r = now->attr.content == NS_CONTENT_CHUNKS ? merge_release(m, &now->bytes) : 0;
@@ -481,6 +484,26 @@ static int merge_one(struct salvage *s, const struct salvage_note *note,
     return r == 0 || (r == -EEXIST && c.is_unknown);
 }
 
+int salvage_files_add_beside(struct salvage *s, const struct salvage_note *note)
+{
+    const struct file_about *about = &note->note.about;
+    struct merge m = { .s = s, .about = about, .may_lack_rename = true, .is_other_file = true };
+    int r = merge_open(&m);
+
+    if (r == 0)
+        r = merge_create(&m);
+    if (r == 0)
+        r = salvage_base_stamp(s, m.ino, STAMP_UNLOGGED);
+    merge_close(&m);
+    if (r == 0)
+        salvage_say(s, SALVAGE_CHANGED, "%.*s: complete, and no history has deleted it; recovered",
+                    (int)about->name_len, about->name);
+    else if (!salvage_is_fatal(r))
+        say_refused(s, about, r);
+    s->result->newer += r == 0;
+    return r;
+}
+
 typedef bool note_filter_fn(const struct salvage *s, const struct salvage_note *n);
 
 static int commits_add(struct salvage *s, note_filter_fn *is_wanted, const struct lineage *lineage)
@@ -488,6 +511,7 @@ static int commits_add(struct salvage *s, note_filter_fn *is_wanted, const struc
     VS_AUTO_FREE const struct salvage_note **all = calloc(s->note_count + 1, sizeof(*all));
     /* The losses so far are those of the snapshot and the log. */
     const bool has_lost_names = s->result->lost > 0;
+    const uint64_t first_seq = salvage_trash_next_seq(s);
     size_t count = 0;
     int r = 0;
 
@@ -510,7 +534,7 @@ static int commits_add(struct salvage *s, note_filter_fn *is_wanted, const struc
             if (r == 0)
                 r = merge_one(s, all[i], lineage, has_lost_names);
     }
-    return r < 0 ? r : 0;
+    return r < 0 ? r : salvage_holds_apply_policy(s, first_seq);
 }
 
 static bool is_own_commit(const struct salvage *s, const struct salvage_note *n)

@@ -15,7 +15,7 @@
 #include "meta/model/trash_op.h"
 #include "meta/names/read.h"
 #include "meta/names/runs.h"
-#include "meta/rescue/salvage_impl.h"
+#include "meta/rescue/salvage_holds.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -94,7 +94,7 @@ static void incomplete_snapshots_report(struct salvage *s)
          x++) {
         if (!x->is_incomplete || snapshot_is_known(s, x))
             continue;
-        if (salvage_block_is_given_up(s, block_of(x)))
+        if (salvage_block_is_given_up(s, block_of(x)) || salvage_evidence_knows(s, &x->note->id))
             continue;
         salvage_say(s, SALVAGE_LOST,
                     "a metadata snapshot is incomplete on these nodes: small files, folders, "
@@ -319,6 +319,9 @@ static bool is_better_base(const struct salvage *s, const struct salvage *other)
         return false;
     if (has_reported || other->result->lost > 0)
         return false;
+    if (salvage_is_archive(s->rebuild.ns, NS_INO_ROOT) &&
+        !salvage_is_archive(other->rebuild.ns, NS_INO_ROOT))
+        return false;
     return !has_unknown_change(s, &other->history.lineage) && has_unknown_change(other, &s->known);
 }
 
@@ -330,6 +333,8 @@ static int history_merge(struct salvage *s, const struct temporary *t)
 
     if (has_losses && losses_are_news(s, h))
         temporary_report(s, t);
+    if (r == 0)
+        r = salvage_evidence_add(s, &t->s);
     if (r == 0) /* This comes first, so that the items of their trash find one. */
         r = trash_retention_adopt(s, &t->s);
     if (r == 0)
@@ -407,6 +412,8 @@ static int histories_merge(struct salvage *s, struct salvage_history *ret_base)
 {
     int r = history_complete(s);
 
+    if (r == 0)
+        r = salvage_evidence_add(s, s);
     if (r == 0)
         r = lineage_unite(&s->known, &s->history.lineage);
     for (size_t i = 0; r == 0 && i < s->snapshot_count; i++)

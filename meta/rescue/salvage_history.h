@@ -22,6 +22,23 @@ bool salvage_block_is_given_up(const struct salvage *s, uint64_t block);
 /* ---- functions of salvage_merge.c ---- */
 int salvage_merge(struct salvage *s, struct kv *theirs, const struct salvage_history *history);
 
+/* ---- functions of salvage_evidence.c ---- */
+/* Keep the records of `history`, which is `s` itself or a temporary salvage. */
+int salvage_evidence_add(struct salvage *s, const struct salvage *history);
+/* Set `is_released` of the commits that it has deleted. */
+void salvage_evidence_mark_released(const struct salvage *history);
+/* Return whether a history has deleted this segment, which is not on the nodes. `change` is the
+ * stamp of the inode that refers to it. */
+bool salvage_evidence_has_deletion(const struct salvage *s, const struct vs_id *segment,
+                                   struct stamp change);
+/* Return whether a history without gaps has reserved this id, and so descends from its writer. */
+bool salvage_evidence_knows(const struct salvage *s, const struct vs_id *id);
+void salvage_evidence_close(struct salvage *s);
+
+/* ---- functions of salvage_unclaimed.c ---- */
+/* Add the commits that the merged histories neither have nor have deleted. */
+int salvage_unclaimed_settle(struct salvage *s);
+
 /* ---- functions of salvage_log.c ---- */
 int salvage_log_list(struct salvage *s);
 /* `bytes` has MF_CHUNK_BYTES_MAX. -ENOENT, -VS_ECORRUPT: the record is incomplete. */

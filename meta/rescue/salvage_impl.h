@@ -3,6 +3,8 @@
 #define VS_META_RESCUE_SALVAGE_IMPL_H
 
 #include "meta/model/trash.h"
+#include "meta/names/segments.h"
+#include "meta/names/tx.h"
 #include "meta/rescue/salvage_history.h"
 
 /* ---- functions of salvage_stores.c ---- */
@@ -109,6 +111,9 @@ int salvage_applier_renew(struct salvage *s);
 /* Apply one entry. Returns the status of its answer, -VS_ECORRUPT if it needs a damaged record, or
  * -EIO if the namespace cannot be used any more. */
 int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret);
+/* Make a change that no entry can express. If `edit` fails, nothing is changed. */
+typedef int salvage_edit_fn(struct ns_tx *tx, void *arg);
+int salvage_edit(struct salvage *s, salvage_edit_fn *edit, void *arg);
 
 /* ---- functions of salvage_nodes.c ---- */
 /* Give each store its node, and list the nodes without a store. */
@@ -123,19 +128,19 @@ int salvage_files_add_own(struct salvage *s);
 void salvage_files_claim_known(struct salvage *s, uint64_t block);
 /* Add the files whose commits no history has claimed. */
 int salvage_files_add_others(struct salvage *s);
+/* Add a commit as a new file, whatever has become of its inode. */
+int salvage_files_add_beside(struct salvage *s, const struct salvage_note *note);
 
 /* ---- functions of salvage_deleted.c ---- */
-struct salvage_numbers {
-    uint64_t *at; /* ascending; the owner frees it */
-    size_t count, cap;
-};
 int salvage_numbers_add(struct salvage_numbers *l, uint64_t number);
+void salvage_numbers_sort(struct salvage_numbers *l);
+/* The list must be ascending. */
 bool salvage_numbers_have(const struct salvage_numbers *l, uint64_t number);
 /* Say whether so many nodes are missing that they may hold all of a file or of a log record. */
 bool salvage_may_be_elsewhere(const struct salvage *s);
 /* Return the inode whose content the record keeps, or 0. */
 uint64_t salvage_trash_inode(const struct trash_record *t);
-/* Remove those of `inodes` that were deleted from the nodes, and add them to `deleted`. */
+/* Remove those of `inodes` that were deleted for good, and add them to `deleted`. */
 int salvage_deleted_remove(struct salvage *s, const struct salvage_numbers *inodes,
                            struct salvage_numbers *deleted);
 

@@ -4,8 +4,8 @@
  * compared with ours of the same number and birth time. A new one is created. One that only they
  * have changed gets their content, name and attributes. If both have changed the content, both
  * files are kept, theirs under a numbered name. Their deletions are not repeated, so that nothing
- * is lost; new items of their trash go to ours. Failure: what cannot be merged is reported as
- * lost.
+ * is lost, and content that their trash holds keeps its name. Failure: what cannot be merged is
+ * reported as lost.
  *
  * A repack leaves the stamp as it is, and an earlier salvage may have lacked a file's fragments. So
  * a file with chunks that we neither have nor have deleted is merged whatever its stamp.
@@ -16,24 +16,12 @@
 #include "common/base/array.h"
 #include "common/base/err.h"
 #include "meta/model/name.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_subtree.h"
 #include "meta/names/read.h"
 #include <string.h>
 #include <sys/stat.h>
 
 #define DEPTH_MAX 2048 /* a path of PATH_MAX bytes has no more names */
-
-/* One of their names. */
-struct item {
-    struct item *parent;
-    const char *name;
-    size_t name_len;
-    struct ns_attr attr;
-    uint64_t ours; /* our inode for it; 0 while there is none */
-    unsigned depth;
-    bool is_in_trash; /* it gets a name only for a moment */
-    struct history_merge *m;
-};
 
 static bool time_equals(struct ns_time a, struct ns_time b)
 {
@@ -66,8 +54,7 @@ static struct stamp our_stamp(const struct history_merge *m, uint64_t ino)
     return stamp_read(m->s->rebuild.ns, ino, m->s->history.root);
 }
 
-/* Return whether their log has a change of this inode that we lack. */
-static bool is_news(const struct item *it)
+bool merge_is_news(const struct item *it)
 {
     const struct stamp change = their_stamp(it);
 
@@ -80,7 +67,7 @@ static bool is_seen_by_them(const struct history_merge *m, uint64_t ino)
     return lineage_covers(&m->history->lineage, our_stamp(m, ino));
 }
 
-static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
+int merge_attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
 {
     const struct ns_key key = ns_key_u64(NS_T_INODE, ino);
     struct ns_inode i;
@@ -91,10 +78,9 @@ static int attr_read(struct kv *ns, uint64_t ino, struct ns_attr *ret)
     return r;
 }
 
-/* Find the inode in the other namespace. Two restores give the same numbers to different files. */
-static bool twin_find(struct kv *ns, const struct ns_attr *a, struct ns_attr *ret)
+bool merge_twin_find(struct kv *ns, const struct ns_attr *a, struct ns_attr *ret)
 {
-    return attr_read(ns, a->ino, ret) == 0 && (ret->mode & S_IFMT) == (a->mode & S_IFMT) &&
+    return merge_attr_read(ns, a->ino, ret) == 0 && (ret->mode & S_IFMT) == (a->mode & S_IFMT) &&
            (a->ino < NS_INO_FIRST || time_equals(ret->btime, a->btime));
 }
 
@@ -124,7 +110,11 @@ static int xattr_copy(void *arg, const uint8_t *key, size_t key_len, const uint8
                           .name_len = key_len - prefix,
                           .value = value,
                           .value_len = value_len };
+    const bool is_policy = e.name_len == strlen(TRASH_POLICY_XATTR) &&
+                           memcmp(e.name, TRASH_POLICY_XATTR, e.name_len) == 0;
 
+    if (is_policy && salvage_is_archive(it->m->s->rebuild.ns, it->ours))
+        return 0;
     return salvage_apply(it->m->s, &e, NULL);
 }
 
@@ -140,8 +130,23 @@ static int attrs_copy(struct item *it)
     int r = ns_read_prefix(it->m->theirs, &xattrs, xattr_copy, it);
 
     if (r == 0)
+        r = salvage_protection_copy(it->m->s, it->m->theirs, &it->attr, it->ours);
+    if (r == 0)
         r = salvage_apply(it->m->s, &e, NULL);
     return r < 0 ? r : salvage_base_stamp(it->m->s, it->ours, their_stamp(it));
+}
+
+/* Their policy `hold` also applies to a directory whose other attributes stay ours. */
+static int protection_merge(const struct item *it)
+{
+    if (it->ours == 0 || !merge_is_news(it))
+        return 0;
+    return salvage_protection_copy(it->m->s, it->m->theirs, &it->attr, it->ours);
+}
+
+static const struct held_content *held_by_them(const struct history_merge *m, uint64_t ino)
+{
+    return held_contents_find(&m->held, m->s->rebuild.ns, ino, ino);
 }
 
 /* ---- names ---- */
@@ -156,9 +161,10 @@ static int name_clear(struct item *it)
     struct ns_attr ours, theirs;
 
     if (!occupant_find(it, it->name, it->name_len, &ours) || S_ISDIR(ours.mode) ||
-        !is_seen_by_them(m, ours.ino) || (twin_find(m->theirs, &ours, &theirs) && theirs.nlink > 0))
+        !is_seen_by_them(m, ours.ino) ||
+        (merge_twin_find(m->theirs, &ours, &theirs) && theirs.nlink > 0))
         return 0;
-    return salvage_apply(m->s, &e, NULL);
+    return held_by_them(m, ours.ino) != NULL ? 0 : salvage_apply(m->s, &e, NULL);
 }
 
 /* Apply an entry that makes their name, which it has in *name and *len. A name that is taken gets a
@@ -196,7 +202,7 @@ static int inode_create(struct item *it, const struct ns_new_content *content)
     struct ns_attr taken;
     int r;
 
-    if (attr_read(it->m->s->rebuild.ns, it->attr.ino, &taken) == -ENOENT)
+    if (merge_attr_read(it->m->s->rebuild.ns, it->attr.ino, &taken) == -ENOENT)
         e.ino = it->attr.ino;
     if (content != NULL)
         e.content = *content;
@@ -253,7 +259,7 @@ static int name_give(struct item *it, const struct ns_attr *ours, bool moves)
 
 /* ---- files ---- */
 
-static bool has_content(struct item *it, uint64_t ino, const struct merge_content *theirs)
+bool merge_has_content(struct item *it, uint64_t ino, const struct merge_content *theirs)
 {
     struct merge_content ours;
     const bool is_same = merge_content_read(it->m->s, it->m->s->rebuild.ns, ino, &ours) == 0 &&
@@ -263,8 +269,7 @@ static bool has_content(struct item *it, uint64_t ino, const struct merge_conten
     return is_same;
 }
 
-/* Add their content as a file of its own. -EBUSY: it shares chunks with one of ours. */
-static int file_add(struct item *it, const struct merge_content *theirs)
+int merge_file_add(struct item *it, const struct merge_content *theirs)
 {
     struct history_merge *m = it->m;
     struct ns_attr there;
@@ -273,8 +278,8 @@ static int file_add(struct item *it, const struct merge_content *theirs)
     if (r != SHARES_NOTHING)
         return r == SHARES_ALL ? 0 : r < 0 ? r : -EBUSY;
     r = directory_ensure(it->parent);
-    if (r < 0 ||
-        (occupant_find(it, it->name, it->name_len, &there) && has_content(it, there.ino, theirs)))
+    if (r < 0 || (occupant_find(it, it->name, it->name_len, &there) &&
+                  merge_has_content(it, there.ino, theirs)))
         return r;
     r = inode_create(it, &theirs->content);
     m->files += r == 0;
@@ -301,8 +306,32 @@ static int file_update(struct item *it, const struct ns_attr *inode, struct merg
     it->m->files++;
     r = name_give(it, inode, true);
     if (r == 0 && !is_same)
-        r = merge_content_replace(it->m, inode, ours, theirs);
+        r = merge_content_replace(it, ours, theirs);
     return r < 0 ? r : attrs_copy(it);
+}
+
+/* They have overwritten our content. If their trash holds it, it keeps its name beside theirs. Two
+ * contents that share chunks must be versions of one file, which has the one that is not damaged.
+ */
+static int file_overwrite(struct item *it, const struct ns_attr *inode, struct merge_content *ours,
+                          const struct merge_content *theirs)
+{
+    const struct held_content *held = ours->is_whole ? held_by_them(it->m, inode->ino) : NULL;
+    int r;
+
+    if (held == NULL)
+        return file_update(it, inode, ours, theirs);
+    r = merge_file_add(it, theirs);
+    if (r != -EBUSY)
+        return r;
+    if (!held->has_damaged_successor)
+        return file_update(it, inode, ours, theirs);
+    it->ours = inode->ino;
+    r = merge_content_add_version(it, ours, theirs);
+    if (r == 0)
+        salvage_say(it->m->s, SALVAGE_CHANGED, MERGE_DAMAGED_VERSION_TEXT, (int)it->name_len,
+                    it->name);
+    return r;
 }
 
 /* Both have this content. Return whether their name and attributes replace ours. */
@@ -339,9 +368,9 @@ static int file_compare(struct item *it, const struct ns_attr *inode,
         else if (inode->nlink > 0 && inode->nlink < it->attr.nlink)
             r = name_give(it, inode, false);
     } else if (r == 0 && (is_seen_by_them(m, inode->ino) || is_ours_outdated)) {
-        r = file_update(it, inode, &ours, theirs);
+        r = file_overwrite(it, inode, &ours, theirs);
     } else if (r == 0 && (theirs->is_whole || it->attr.version >= inode->version)) {
-        r = file_add(it, theirs); /* Otherwise we have replaced and deleted their content. */
+        r = merge_file_add(it, theirs); /* Otherwise we have replaced and deleted their content. */
     }
     merge_content_close(&ours);
     return r;
@@ -352,10 +381,10 @@ static bool file_twin_find(struct item *it, const struct merge_content *theirs, 
 {
     struct kv *ns = it->m->s->rebuild.ns;
 
-    if (twin_find(ns, &it->attr, ret))
+    if (merge_twin_find(ns, &it->attr, ret))
         return true;
-    return it->attr.content == NS_CONTENT_CHUNKS && attr_read(ns, it->attr.ino, ret) == 0 &&
-           has_content(it, ret->ino, theirs);
+    return it->attr.content == NS_CONTENT_CHUNKS && merge_attr_read(ns, it->attr.ino, ret) == 0 &&
+           merge_has_content(it, ret->ino, theirs);
 }
 
 static int file_merge(struct item *it)
@@ -367,14 +396,14 @@ static int file_merge(struct item *it)
 
     for (size_t i = 0; it->attr.nlink > 1 && i < m->link_count; i++)
         if (m->links[i].theirs == it->attr.ino) {
-            r = attr_read(m->s->rebuild.ns, m->links[i].ours, &ours);
+            r = merge_attr_read(m->s->rebuild.ns, m->links[i].ours, &ours);
             return r < 0 ? r : name_give(it, &ours, false);
         }
     r = merge_content_read(m->s, m->theirs, it->attr.ino, &theirs);
     if (r == 0 && file_twin_find(it, &theirs, &ours))
         r = file_compare(it, &ours, &theirs);
     else if (r == 0 && (theirs.is_whole || !salvage_block_is_given_up(m->s, m->history->block)))
-        r = file_add(it, &theirs);
+        r = merge_file_add(it, &theirs);
     merge_content_close(&theirs);
     return r;
 }
@@ -385,7 +414,7 @@ static int file_merge_if_unknown(struct item *it)
     struct history_merge *m = it->m;
     struct merge_content theirs;
     struct ns_attr ours;
-    const bool is_equal = twin_find(m->s->rebuild.ns, &it->attr, &ours) &&
+    const bool is_equal = merge_twin_find(m->s->rebuild.ns, &it->attr, &ours) &&
                           ours.version == it->attr.version && ours.nlink == it->attr.nlink &&
                           time_equals(ours.ctime, it->attr.ctime);
     int r;
@@ -401,7 +430,7 @@ static int file_merge_if_unknown(struct item *it)
 
 /* ---- the walk ---- */
 
-static int failure_report(const struct item *it, int r)
+int merge_failure_report(const struct item *it, int r)
 {
     if (r >= 0 || salvage_is_fatal(r))
         return r;
@@ -417,16 +446,18 @@ static int directory_merge(struct item *it) /* NOLINT(misc-no-recursion): at mos
 {
     struct history_merge *m = it->m;
     struct ns_attr ours;
-    const bool is_known = twin_find(m->s->rebuild.ns, &it->attr, &ours) && ours.nlink > 0;
-    const bool takes =
-        it->attr.ino >= NS_INO_FIRST && is_news(it) && (!is_known || is_seen_by_them(m, ours.ino));
+    const bool is_known = merge_twin_find(m->s->rebuild.ns, &it->attr, &ours) && ours.nlink > 0;
+    const bool takes = it->attr.ino >= NS_INO_FIRST && merge_is_news(it) &&
+                       (!is_known || is_seen_by_them(m, ours.ino));
     int r = 0;
 
     it->ours = is_known ? ours.ino : 0;
     if (takes)
-        r = failure_report(it, is_known ? name_give(it, &ours, true) : directory_ensure(it));
+        r = merge_failure_report(it, is_known ? name_give(it, &ours, true) : directory_ensure(it));
     if (r == 0)
         r = it->depth < DEPTH_MAX ? directory_walk(it) : -ELOOP;
+    if (r == 0)
+        r = protection_merge(it);
     /* New names have changed the times of the directory. */
     return r == 0 && takes && it->ours == it->attr.ino ? attrs_copy(it) : r;
 }
@@ -446,12 +477,12 @@ static int name_item(void *arg, const uint8_t *key, size_t key_len, const uint8_
     int r = ns_record_decode(NS_T_NAME, value, value_len, &link);
 
     if (r == 0)
-        r = attr_read(it.m->theirs, link.ino, &it.attr);
+        r = merge_attr_read(it.m->theirs, link.ino, &it.attr);
     if (r == 0 && S_ISDIR(it.attr.mode))
         r = directory_merge(&it);
     else if (r == 0)
-        r = is_news(&it) ? file_merge(&it) : file_merge_if_unknown(&it);
-    return failure_report(&it, r);
+        r = merge_is_news(&it) ? file_merge(&it) : file_merge_if_unknown(&it);
+    return merge_failure_report(&it, r);
 }
 
 static int directory_walk(struct item *it) /* NOLINT(misc-no-recursion): at most DEPTH_MAX */
@@ -461,104 +492,30 @@ static int directory_walk(struct item *it) /* NOLINT(misc-no-recursion): at most
     return ns_read_prefix(it->m->theirs, &names, name_item, it);
 }
 
-/* Say whether the record keeps a deleted file or an old version. */
-static bool trash_item_read(struct history_merge *m, const struct trash_record *t,
-                            struct ns_attr *ret)
-{
-    const bool is_version = t->kind == TRASH_REWRITTEN;
-
-    if (!trash_is_item(t) || attr_read(m->theirs, is_version ? t->version_ino : t->ino, ret) < 0)
-        return false;
-    return !S_ISDIR(ret->mode) && ret->nlink == 0;
-}
-
-/* Return 1 if we lack the content of the item, 0 if we have it or have deleted it, or a negative
- * code. Our inode for a deleted file does not suffice: they may have overwritten it first. */
-static int trash_item_is_missing(struct item *it, const struct merge_content *theirs)
-{
-    struct ns_attr ours;
-
-    if (twin_find(it->m->s->rebuild.ns, &it->attr, &ours) && has_content(it, ours.ino, theirs))
-        return 0;
-    if (it->attr.content != NS_CONTENT_CHUNKS)
-        return is_news(it);
-    return merge_content_is_unknown(it->m, theirs);
-}
-
-/* Add the item as a file with a name, if we lack it. */
-static int trash_item_add(struct item *it)
-{
-    struct merge_content theirs;
-    int r = merge_content_read(it->m->s, it->m->theirs, it->attr.ino, &theirs);
-
-    if (r == 0)
-        r = trash_item_is_missing(it, &theirs);
-    if (r > 0)
-        r = file_add(it, &theirs);
-    merge_content_close(&theirs);
-    return r;
-}
-
-/* Put an item of their trash into ours, as a deleted file. A held one keeps its name instead,
- * because it would expire from our trash. */
-static int trash_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                      size_t value_len)
-{
-    static const char nameless[] = "old version";
-    struct item dir = *(struct item *)arg, it = { .parent = &dir, .is_in_trash = true, .m = dir.m };
-    struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_UNLINK };
-    struct history_merge *m = dir.m;
-    struct ns_attr theirs, ours;
-    struct salvage_name name;
-    struct trash_record t;
-    bool is_held;
-    int r = ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t);
-
-    (void)key;
-    (void)key_len;
-    if (r < 0 || !trash_item_read(m, &t, &it.attr))
-        return 0;
-    is_held = trash_hold_of(&m->their_trash, &t) != TRASH_HOLD_NONE;
-    if (attr_read(m->theirs, t.place.dir, &theirs) == 0 &&
-        twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
-        dir.ours = ours.ino;
-    else if (is_held) /* It appears in the root, and its own directory may have been private. */
-        it.attr.mode &= ~(uint32_t)(S_IRWXG | S_IRWXO);
-    it.name = t.place.name_len > 0 ? t.place.name : nameless;
-    it.name_len = t.place.name_len > 0 ? t.place.name_len : sizeof(nameless) - 1;
-    r = trash_item_add(&it);
-    if (r < 0 || it.ours == 0 || salvage_name_of(m->s, it.ours, &name) <= 0)
-        return failure_report(&it, r);
-    if (is_held) {
-        salvage_say(
-            m->s, SALVAGE_CHANGED,
-            "%.*s: it was held in the trash of another history, and is in the library again",
-            (int)name.len, name.name);
-        return 0;
-    }
-    e.ino = it.ours;
-    e.parent = name.parent;
-    e.name = name.name;
-    e.name_len = name.len;
-    r = salvage_apply(m->s, &e, NULL);
-    return salvage_is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
-}
-
 int salvage_merge(struct salvage *s, struct kv *theirs, const struct salvage_history *history)
 {
-    const struct ns_key trash = ns_key(NS_T_TRASH_LOG), trash_state = ns_key(NS_T_TRASH);
+    const uint64_t first_seq = salvage_trash_next_seq(s);
     struct history_merge m = { .s = s, .theirs = theirs, .history = history };
-    struct item root = { .attr = { .ino = NS_INO_ROOT }, .ours = NS_INO_ROOT, .m = &m };
-    int r = directory_walk(&root);
+    struct item root = { .attr = { .ino = NS_INO_ROOT, .mode = S_IFDIR },
+                         .ours = NS_INO_ROOT,
+                         .m = &m };
+    int r = held_contents_load(theirs, &m.held);
 
-    m.has_used = false; /* Old versions share chunks with the files that were merged. */
-    if (ns_read_record(theirs, &trash_state, NULL, &m.their_trash) < 0)
-        m.their_trash = (struct trash_state){ 0 }; /* Each record also has flags for its hold. */
     if (r == 0)
-        r = ns_read_prefix(theirs, &trash, trash_item, &root);
+        r = directory_walk(&root);
+    if (r == 0)
+        r = protection_merge(&root);
+    if (r == 0)
+        r = salvage_holds_apply_policy(s, first_seq);
+    m.has_used = false; /* Old versions share chunks with the files that were merged. */
+    if (r == 0)
+        r = merge_trash(&root);
+    if (r == 0)
+        r = held_contents_apply(s, &m.held);
     if (r == 0 && m.files > 0)
         salvage_say(s, SALVAGE_INFO, "%llu files merged from another history of the metadata",
                     (unsigned long long)m.files);
+    free(m.held.at);
     free(m.used.ids);
     free(m.added.ids);
     free(m.links);

@@ -81,6 +81,19 @@ int merge_content_read(struct salvage *s, struct kv *ns, uint64_t ino, struct me
     return r;
 }
 
+int merge_content_of_commit(struct salvage *s, const struct file_about *about,
+                            struct merge_content *ret)
+{
+    int r;
+
+    *ret = (struct merge_content){ .is_whole = false };
+    r = vs_buf_append(&ret->bytes, about->head, about->head_len, SEGMENT_NOTE_BYTES_MAX);
+    if (r == 0)
+        r = ids_add_head(s, &ret->bytes, &ret->ids, &ret->is_whole);
+    ids_sort(&ret->ids);
+    return r;
+}
+
 void merge_content_close(struct merge_content *c)
 {
     vs_buf_close(&c->bytes);
@@ -179,22 +192,78 @@ int merge_content_add_used(struct history_merge *m, const struct merge_content *
     return r;
 }
 
-int merge_content_replace(struct history_merge *m, const struct ns_attr *inode,
-                          struct merge_content *ours, const struct merge_content *theirs)
-{
-    struct ns_entry e = { .kind = NS_E_SWAP,
-                          .ino = inode->ino,
-                          .base_version = inode->version,
-                          .content = theirs->content };
-    size_t count = 0;
+/* ---- replacing ---- */
 
-    for (size_t i = 0; i < ours->ids.count && count < NS_RELEASED_MAX; i++)
-        if (!ids_have(&theirs->ids, &ours->ids.ids[i]))
-            ours->ids.ids[count++] = ours->ids.ids[i];
-    ours->ids.count = count;
-    e.content.released = ours->ids.ids;
-    e.content.released_count = count;
+/* `dropped` may be NULL. With NS_SWAP_CONTINUES in `flags` the trash keeps no version. */
+static int content_swap(const struct item *it, const struct merge_content *content,
+                        const struct merge_content *dropped, uint32_t flags, bool keeps_times)
+{
+    struct id_list released = { .count = 0 };
+    struct ns_entry e = { .kind = NS_E_SWAP,
+                          .flags = flags,
+                          .ino = it->ours,
+                          .parent = it->parent->ours,
+                          .name = it->name,
+                          .name_len = it->name_len,
+                          .keep_times = keeps_times,
+                          .content = content->content };
+    struct ns_attr inode;
+    int r = merge_attr_read(it->m->s->rebuild.ns, it->ours, &inode);
+
+    for (size_t i = 0; r == 0 && dropped != NULL && i < dropped->ids.count; i++)
+        if (released.count < NS_RELEASED_MAX && !ids_have(&content->ids, &dropped->ids.ids[i]))
+            r = ids_add(&released, &dropped->ids.ids[i]);
+    if (r == 0) {
+        e.base_version = inode.version;
+        e.content.released = released.ids;
+        e.content.released_count = released.count;
+        r = salvage_apply(it->m->s, &e, NULL);
+    }
+    free(released.ids);
+    return r;
+}
+
+struct adoption {
+    uint64_t ino;
+    const struct id_list *ids;
+};
+
+/* The file uses these ids again, so the purge of an old version must not release them. */
+static int ids_adopt(struct ns_tx *tx, void *arg)
+{
+    const struct adoption *a = arg;
+
+    for (size_t i = 0; i < a->ids->count; i++) {
+        const struct ns_key key = ns_key_retired(a->ino, &a->ids->ids[i]);
+
+        ns_tx_del(tx, &key);
+    }
+    return 0;
+}
+
+int merge_content_replace(const struct item *it, const struct merge_content *ours,
+                          const struct merge_content *theirs)
+{
     /* The trash cannot keep a version whose chunks are gone. */
-    e.flags = ours->is_whole ? 0 : NS_SWAP_CONTINUES;
-    return salvage_apply(m->s, &e, NULL);
+    const int r = content_swap(it, theirs, ours, ours->is_whole ? 0 : NS_SWAP_CONTINUES, false);
+
+    if (r < 0 || theirs->ids.count == 0)
+        return r;
+    return salvage_edit(it->m->s, ids_adopt, &(struct adoption){ it->ours, &theirs->ids });
+}
+
+int merge_content_add_version(const struct item *it, const struct merge_content *ours,
+                              const struct merge_content *other)
+{
+    const uint64_t seq = salvage_trash_next_seq(it->m->s);
+    int r = content_swap(it, other, NULL, NS_SWAP_CONTINUES, true);
+
+    if (r < 0)
+        return r;
+    r = content_swap(it, ours, other, 0, true);
+    if (r < 0) /* The file must not keep the other content. */
+        return salvage_write_check(it->m->s, r);
+    if (salvage_trash_next_seq(it->m->s) == seq)
+        return -EBUSY;
+    return merge_content_add_used(it->m, other);
 }

@@ -37,6 +37,8 @@ struct salvage_note {
     struct segment_note note;      /* points into `bytes` */
     struct sb_scan_header *header; /* of the copy that was read */
     bool is_claimed;               /* A history that was loaded has decided on its commit. */
+    bool is_released;              /* One has recorded its deletion. */
+    bool is_used;                  /* by a file of the result; known at the end */
 };
 
 /* The fragments of a chunk that were found. */
@@ -85,6 +87,18 @@ struct salvage_history {
     struct salvage_mark mark;
 };
 
+struct salvage_numbers {
+    uint64_t *at; /* the owner frees it */
+    size_t count, cap;
+};
+
+/* What a history that was loaded shows about the segments that are not on the nodes. */
+struct salvage_evidence {
+    struct lineage lineage;
+    struct salvage_numbers missing_seqs; /* of those that it still refers to; ascending */
+    bool is_incomplete;                  /* as in its mark */
+};
+
 /* The backup or old metadata directory that replaces a missing snapshot. */
 struct salvage_fallback {
     enum salvage_base source; /* SALVAGE_BASE_NONE: there is none */
@@ -119,7 +133,9 @@ struct salvage {
     struct salvage_log log;
     struct salvage_history history; /* the one that `rebuild` began as */
     struct lineage known;           /* of the result so far */
-    bool is_temporary;              /* `rebuild` is not the result */
+    struct salvage_evidence *evidence;
+    size_t evidence_count, evidence_cap;
+    bool is_temporary; /* `rebuild` is not the result */
     bool has_merged, has_incomplete_commit, has_chosen_fallback;
     struct salvage_fallback fallback;
     struct meta_rebuild rebuild;

@@ -44,7 +44,14 @@ static void unknown_files_print(const struct vs_json *j)
     for (const struct vs_json *f = vs_json_first(files); f != NULL; f = vs_json_next(f)) {
         const char *name = cli_text(f, "name");
         char size[CLI_SIZE_BYTES];
+        bool is_unreadable = false;
 
+        (void)vs_json_get_bool(f, "unreadable", &is_unreadable);
+        if (is_unreadable) {
+            printf("  %10s  (its list of chunks is damaged; an absent disk may have a copy)\n",
+                   "?");
+            continue;
+        }
         printf("  %10s  ", cli_size(cli_number(f, "size"), size));
         cli_print_escaped(name[0] != '\0' ? name : "(no name)");
         putchar('\n');

@@ -259,6 +259,9 @@ static int lock_new_data(struct recover *rec)
         if (rec->lock_fd < 0 || flock(rec->lock_fd, LOCK_EX | LOCK_NB) < 0)
             r = -errno;
     }
+    /* If the recovery fails, a mount must not begin an empty library here. */
+    if (r == 0)
+        r = data_path_make(recover_path(rec, "staging", path));
     if (r == -EEXIST || r == -EWOULDBLOCK)
         return recover_fail(rec, r,
                             "a mount has started in %.300s; stop it, and run this command "

@@ -39,8 +39,10 @@ struct recover_meta {
     struct fence_state fence;
     struct vs_id snapshot; /* its first chunk; zero if there is none, or in one of several */
     bool is_encrypted, has_files, has_deletion_hold;
-    bool may_lack_changes;  /* see history_may_lack_changes() */
-    struct lineage lineage; /* the owner closes it */
+    bool may_lack_changes; /* see history_may_lack_changes() */
+    bool lacks_changes;    /* A mount or `gc` has found some, and recorded it with the hold. */
+    struct vs_buf missing_segments; /* ids that its salvage has not found; the owner closes it */
+    struct lineage lineage;         /* the owner closes it */
     struct salvage_mark mark;
     struct vs_buf machine; /* its MACHINE_RECORD_XATTR; the owner closes it */
 };

@@ -14,6 +14,7 @@
 #include "meta/names/apply.h"
 #include "meta/names/read.h"
 #include "meta/names/runs.h"
+#include "meta/names/segments.h"
 #include "meta/names/store.h"
 #include "meta/replica/history_gate.h"
 #include "meta/replica/replica.h"
@@ -23,8 +24,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BUCKET_WAIT_NS   (10 * VS_NS_PER_S)
-#define NEW_LIBRARY_DIRS 2 /* the root and the inbox */
+#define BUCKET_WAIT_NS    (10 * VS_NS_PER_S)
+#define MISSING_BYTES_MAX (1u << 30)
+#define NEW_LIBRARY_DIRS  2 /* the root and the inbox */
 
 /* ---- reading ---- */
 
@@ -54,24 +56,50 @@ static int apply_next_slot(struct kv *acceptor, struct ns_apply *apply, struct v
 
 /* After a power cut, the newest reservations are only in the journal. One of several replicas
  * applies nothing without the others, and would seem to be older than the nodes. */
-static int apply_journal(const char *shadow, struct kv *ns)
+static int apply_journal(struct kv *acceptor, struct kv *ns)
 {
-    char path[SHADOW_PATH_BYTES + 16];
     struct vs_buf record = { 0 };
     struct ns_apply *apply = NULL;
-    struct kv *acceptor = NULL;
-    int r;
+    int r = ns_apply_new(&apply, ns);
 
-    snprintf(path, sizeof(path), "%s/acceptor", shadow);
-    r = kv_rocks_open(&acceptor, path, false, KV_ACCEPTOR);
-    if (r == 0)
-        r = ns_apply_new(&apply, ns);
     if (r == 0)
         while ((r = apply_next_slot(acceptor, apply, &record)) > 0)
             continue;
     vs_buf_close(&record);
     ns_apply_free(apply);
-    kv_close(acceptor);
+    return r;
+}
+
+struct segment_search {
+    struct kv *acceptor;
+    struct recover_meta *m;
+};
+
+/* A salvage gives every replica the registers of all segments that it finds. */
+static int note_if_missing(void *arg, const struct vs_id *id)
+{
+    const struct segment_search *search = arg;
+    uint8_t key[ACCEPTOR_REG_KEY_BYTES];
+    struct vs_buf record = { 0 };
+    int r;
+
+    if (vs_id_seq(id) >= search->m->mark.examined_seq)
+        return 0;
+    acceptor_reg_key(id, key);
+    r = kv_get(search->acceptor, key, sizeof(key), &record);
+    vs_buf_close(&record);
+    if (r != -ENOENT)
+        return r;
+    return vs_buf_append(&search->m->missing_segments, id, sizeof(*id), MISSING_BYTES_MAX);
+}
+
+static int read_hold(struct recover_meta *m, struct kv *ns)
+{
+    struct meta_req q = { .op = META_STATS };
+    const int r = ns_read(ns, &q);
+
+    m->has_deletion_hold = hold_cause_of(q.stats.brake) != HOLD_NONE;
+    m->lacks_changes = hold_cause_of(q.stats.brake) > HOLD_PRECAUTION;
     return r;
 }
 
@@ -107,10 +135,9 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
     if (r == 0)
         r = ns_runs_read_mark(ns, &m->mark);
     if (r == 0)
-        r = history_has_hold(ns);
+        r = read_hold(m, ns);
     if (r < 0)
         return r;
-    m->has_deletion_hold = r > 0;
     m->may_lack_changes = history_may_lack_changes(ns) != 0;
     (void)kv_get(ns, machine.b, machine.len, &m->machine); /* Most libraries have none. */
     m->library = state.cluster;
@@ -128,6 +155,8 @@ static int read_shadow(struct recover *rec, struct recover_meta *m, const char *
 {
     const struct meta_replica_config config = { .dir = shadow, .clock = &vs_clock_system };
     struct ns_store store = { .kv = NULL };
+    char path[SHADOW_PATH_BYTES + 16];
+    struct kv *acceptor = NULL;
     struct meta_client *client;
     int r = meta_replica_alone(&client, &config); /* It finds the damage that a mount would. */
 
@@ -137,10 +166,16 @@ static int read_shadow(struct recover *rec, struct recover_meta *m, const char *
     }
     if (r == 0 || (r == -EDOM && m->id != 0)) /* -EDOM: it is intact, and one of several. */
         r = ns_store_open(&store, shadow, false);
+    snprintf(path, sizeof(path), "%s/acceptor", shadow);
     if (r == 0)
-        r = apply_journal(shadow, store.kv);
+        r = kv_rocks_open(&acceptor, path, false, KV_ACCEPTOR);
+    if (r == 0)
+        r = apply_journal(acceptor, store.kv);
     if (r == 0)
         r = read_namespace(rec, m, store.kv);
+    if (r == 0 && m->mark.is_incomplete)
+        r = ns_segments_walk(store.kv, note_if_missing, &(struct segment_search){ acceptor, m });
+    kv_close(acceptor);
     ns_store_close(&store);
     return r;
 }
@@ -193,6 +228,7 @@ int recover_read_meta(struct recover *rec, struct recover_meta *m)
 void recover_meta_close(struct recover_meta *m)
 {
     lineage_close(&m->lineage);
+    vs_buf_close(&m->missing_segments);
     vs_buf_close(&m->machine);
 }
 
@@ -228,8 +264,18 @@ static uint64_t examined_seq_of(const struct recover *rec, const struct recover_
     return 0;
 }
 
+static bool has_missing_segment(const struct recover_meta *m, struct chunk_store *store)
+{
+    const struct vs_id *ids = (const struct vs_id *)m->missing_segments.data;
+
+    for (size_t i = 0; i < m->missing_segments.len / sizeof(*ids); i++)
+        if (fence_find_chunk(store, &ids[i], false) == 1)
+            return true;
+    return false;
+}
+
 /* 1: the node has ids that are ahead; 0: it has none; or a negative code. Sets `ahead` also for
- * foreign ids. */
+ * foreign ids, and if it was absent when the salvage looked for a segment that it has. */
 static int compare_node(struct recover *rec, const struct recover_meta *m,
                         const struct found_node *node)
 {
@@ -245,6 +291,8 @@ static int compare_node(struct recover *rec, const struct recover_meta *m,
 
     if (r == 0)
         r = fence_find_ahead(store, &search, &seq);
+    if (r == 0 && search.examined_seq == 0 && has_missing_segment(m, store))
+        has_foreign = true;
     if (r == 0 && rec->is_unconfirmed && fence_find_chunk(store, &m->snapshot, false) == 1)
         rec->is_unconfirmed = false;
     chunk_store_stop(store);
@@ -311,8 +359,8 @@ static int is_metadata_old(struct recover *rec)
     if (r != 0)
         return r;
     if (fence_is_deferred(&newest->fence)) /* It has no change of its own to merge into. */
-        return rec->ahead != NULL;
-    rec->is_behind = rec->ahead != NULL || newest->may_lack_changes;
+        return rec->ahead != NULL || newest->lacks_changes;
+    rec->is_behind = rec->ahead != NULL || newest->lacks_changes || newest->may_lack_changes;
     /* Only the user knows whether the nodes with the snapshot are gone for good. */
     return rec->is_unconfirmed && rec->options.keep;
 }

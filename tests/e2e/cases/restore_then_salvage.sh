@@ -72,9 +72,9 @@ vs trash empty --mount "$MNT"
 fingerprint "$MNT" >"$WORK/merged"
 salvage_and_mount
 tree_is merged
-# The hold has kept what was emptied from the trash.
-equal "what gc names" "$(unknown_files)" "both.ts=$((3 * INLINE)) rewritten.ts=$((3 * INLINE))"
-release_hold --give-up-files
+# The hold has kept what was emptied from the trash, but its deletion is on record.
+equal "what gc names" "$(unknown_files)" ''
+release_hold
 tree_is merged
 salvage_and_mount
 tree_is merged

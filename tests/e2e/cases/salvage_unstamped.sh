@@ -55,7 +55,7 @@ for attempt in first second; do
     equal "the files" "$(cd "$MNT" && echo *)" "download.mkv inbox later.txt rewritten.ts trip untouched.ts"
     trashed | finds deleted:regretted.ts || fail "the trash has: $(trashed)"
 done
-equal "what gc names" "$(unknown_files)" "purged.ts=$((3 * INLINE + 3))" # The hold has kept it since its deletion.
-release_hold --give-up-files
+equal "what gc names" "$(unknown_files)" '' # The deletion of purged.ts is on record.
+release_hold
 vs fsck --verify --mount "$MNT"
 vs_umount

@@ -50,6 +50,7 @@ static int teardown(void **state)
 {
     struct fixture *f = *state;
 
+    salvage_evidence_close(f->s);
     ns_apply_free(f->s->apply);
     nsf_close(&f->names);
     free(f->s);
@@ -88,7 +89,14 @@ static void salvage_film(struct fixture *f)
     assert_int_equal(salvage_regs_make(f->s), 0);
 }
 
-static void a_file_removed_after_the_copy_stays_removed_whatever_nodes_have_gone(void **state)
+static void assert_film_is_lost_but_named(struct fixture *f)
+{
+    assert_int_equal(f->result.lost, 1);
+    assert_int_equal(f->result.deleted, 0);
+    assert_int_not_equal(nsf_ino(&f->names, NS_INO_ROOT, "film"), 0);
+}
+
+static void a_file_that_no_node_has_is_lost_and_not_deleted(void **state)
 {
     struct fixture *f = *state;
 
@@ -96,9 +104,42 @@ static void a_file_removed_after_the_copy_stays_removed_whatever_nodes_have_gone
     put_nodes(f, 4, 4, NS_NODE_IN);
     give_store(f, 4);
     salvage_film(f);
+    assert_film_is_lost_but_named(f);
+}
+
+/* Another history knows all ids so far, and refers to none. */
+static void add_history_without_files(struct fixture *f)
+{
+    f->s->evidence = calloc(1, sizeof(*f->s->evidence));
+    assert_non_null(f->s->evidence);
+    f->s->evidence->lineage.legacy_seq = UINT64_MAX;
+    f->s->evidence_count = f->s->evidence_cap = 1;
+}
+
+static void a_file_that_another_history_has_deleted_stays_deleted(void **state)
+{
+    struct fixture *f = *state;
+
+    put_nodes(f, 1, 3, NS_NODE_GONE);
+    put_nodes(f, 4, 4, NS_NODE_IN);
+    give_store(f, 4);
+    add_history_without_files(f);
+    salvage_film(f);
     assert_int_equal(f->result.lost, 0);
     assert_int_equal(f->result.deleted, 1);
     assert_int_equal(nsf_ino(&f->names, NS_INO_ROOT, "film"), 0);
+}
+
+static void a_history_that_has_not_seen_the_file_deletes_nothing_of_an_absent_node(void **state)
+{
+    struct fixture *f = *state;
+
+    put_nodes(f, 1, 2, NS_NODE_IN);
+    give_store(f, 2);
+    add_history_without_files(f);
+    f->s->history.root = (struct stamp){ 7, 7 };
+    salvage_film(f);
+    assert_film_is_lost_but_named(f);
 }
 
 /* A node may have been removed while it was down, with the only other copies on it. */
@@ -110,9 +151,7 @@ static void while_a_store_is_missing_a_file_may_be_on_it_and_on_nodes_that_have_
     put_nodes(f, 3, 4, NS_NODE_IN);
     give_store(f, 4);
     salvage_film(f);
-    assert_int_equal(f->result.lost, 1);
-    assert_int_equal(f->result.deleted, 0);
-    assert_int_not_equal(nsf_ino(&f->names, NS_INO_ROOT, "film"), 0);
+    assert_film_is_lost_but_named(f);
 }
 
 static void more_nodes_than_a_cluster_has_at_a_time_may_have_gone(void **state)
@@ -123,7 +162,7 @@ static void more_nodes_than_a_cluster_has_at_a_time_may_have_gone(void **state)
     give_store(f, 2 * NS_NODES_FORMAT_3_MAX + 9); /* the copy does not know it */
     salvage_film(f);
     assert_int_equal(f->s->stores[0].node, 2 * NS_NODES_FORMAT_3_MAX + 1);
-    assert_int_equal(f->result.deleted, 1);
+    assert_film_is_lost_but_named(f);
 }
 
 /* The number of a removed node is never given again, so no new node is asked for the fragment. */
@@ -196,9 +235,9 @@ static void content_that_is_gone_leaves_the_trash(void **state)
     assert_int_equal(nsf_unlink(&f->names, NS_INO_ROOT, "trashed"), 0);
     assert_int_equal(nsf_forget(&f->names, (uint64_t)ino), 0);
     salvage_film(f);
-    assert_int_equal(f->result.lost, 0);
-    assert_int_equal(f->result.deleted, 2);
-    assert_int_equal(f->result.files, 0);
+    assert_int_equal(f->result.lost, 1);
+    assert_int_equal(f->result.deleted, 1);
+    assert_int_equal(f->result.files, 1);
     assert_int_equal(ns_read_record(f->names.kv, &key, NULL, &trash), 0);
     assert_int_equal(trash.files, 0);
     f->names.slot = ns_apply_slot(f->s->apply);
@@ -222,6 +261,7 @@ static void a_damaged_record_costs_only_its_file(void **state)
     }
     assert_int_equal(kv_write(f->names.kv, b, false), 0);
     kv_batch_free(b);
+    add_history_without_files(f);
     salvage_film(f);
     assert_int_equal(f->result.lost, 2);
     assert_int_equal(f->result.deleted, 1);
@@ -330,7 +370,9 @@ static void the_new_disk_of_a_daemon_takes_over_its_node(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        T(a_file_removed_after_the_copy_stays_removed_whatever_nodes_have_gone),
+        T(a_file_that_no_node_has_is_lost_and_not_deleted),
+        T(a_file_that_another_history_has_deleted_stays_deleted),
+        T(a_history_that_has_not_seen_the_file_deletes_nothing_of_an_absent_node),
         T(while_a_store_is_missing_a_file_may_be_on_it_and_on_nodes_that_have_gone),
         T(content_that_is_gone_leaves_the_trash),
         T(a_damaged_record_costs_only_its_file),
