@@ -6,7 +6,9 @@
 #include "common/base/clock.h"
 #include "meta/model/entry.h"
 #include "meta/model/fields.h"
+#include "meta/model/record.h"
 #include "meta/model/schema.h"
+#include "meta/model/trash.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -170,12 +172,23 @@ int64_t tail_entry_ns(const struct tail_entry *t)
 
 #define RULES_EFFECTS 7 /* cluster format 8, the first that version 1.0 refuses */
 
+/* The record of a replaced video says whether the replacement was judged damaged. */
+static bool is_replaced_video(const uint8_t *key, const uint8_t *value, size_t value_len)
+{
+    struct trash_record t;
+
+    if (key[0] != NS_T_TRASH_LOG || value == NULL)
+        return false;
+    return ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t) == 0 && t.duration_ms > 0;
+}
+
 int tail_effect_add(struct vs_buf *effect, const uint8_t *key, size_t key_len, const uint8_t *value,
                     size_t value_len)
 {
     struct vs_wr w = vs_wr_init(effect, NS_ENTRY_BYTES_MAX);
+    const bool is_of_tree = key[0] == NS_T_NAME || key[0] == NS_T_INODE || key[0] == NS_T_CONTENT;
 
-    if (key[0] != NS_T_NAME && key[0] != NS_T_INODE && key[0] != NS_T_CONTENT)
+    if (!is_of_tree && !is_replaced_video(key, value, value_len))
         return 0;
     vs_wr_blob(&w, key, key_len);
     vs_wr_blob(&w, value, value != NULL ? value_len : 0); /* No value in these tables is empty. */

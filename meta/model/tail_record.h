@@ -83,8 +83,8 @@ int64_t tail_entry_ns(const struct tail_entry *t);
  * the effects, a reader of the nodes needs no rules of the namespace. A list of them has the
  * framing of a list of entries. */
 
-/* Append the change of one key to an effect, if its table is one of those three. `value` is NULL
- * for a deletion. */
+/* Append the change of one key to an effect, if its table is one of those three, or if it is the
+ * trash's record of a replaced video. `value` is NULL for a deletion. */
 int tail_effect_add(struct vs_buf *effect, const uint8_t *key, size_t key_len, const uint8_t *value,
                     size_t value_len);
 

@@ -792,7 +792,7 @@ def read_snapshot(contents: Contents, commit: Commit) -> Snapshot:
         while kind == 2 and body[0] == 1 and fields.left():
             key_length, value_length = fields.number(2), fields.number(4)
             key, value = fields.raw(key_length), fields.raw(value_length)
-            if key[:1] in b"ACDIKNQS":
+            if key[:1] in b"ACDIKNQSb":
                 pairs[key] = value
     return Snapshot(commit.session, slot, time_ns, pairs, min(parities))
 
@@ -1030,6 +1030,28 @@ class Item(NamedTuple):
     stored_path: bytes = b""  # in the destination; see Writer.adapt()
 
 
+class HeldVideo(NamedTuple):
+    """A video that the trash holds, because what has replaced it was judged damaged."""
+    inode: int
+    directory: int
+    name: bytes
+    overwritten_inode: int | None
+
+
+def held_videos(pairs: dict[bytes, bytes]) -> Iterator[HeldVideo]:
+    """Yield them from the oldest to the newest."""
+    removed, rewritten = 2, 4
+    for _, _, value in sorted(table(pairs, b"b")):
+        with contextlib.suppress(Unreadable):
+            fields = Fields(value, 21)
+            kind, hold, inode = struct.unpack("<BxBQ60x", fields.raw(71))
+            directory, name, _, _ = fields.number(8), fields.blob(), fields.blob(), fields.time_ns()
+            if hold and kind == removed:
+                yield HeldVideo(inode, directory, name, None)
+            elif hold and kind == rewritten:
+                yield HeldVideo(fields.number(8), directory, name, inode)
+
+
 def is_safe_name(name: bytes) -> bool:
     return name not in (b"", b".", b"..") and b"/" not in name and b"\0" not in name
 
@@ -1043,10 +1065,33 @@ class Tree:
         for directory, name, value in table(self.pairs, b"D"):
             require_format(value[0], 1, "a name")
             self.names[directory][name] = Fields(value, 1).number(8)
+        self.damaged: dict[tuple[int, bytes], bytes] = {}  # the other name of the file that had this one
+        self.put_back(held_videos(self.pairs))
         self.items = self.children(ROOT_INODE, b"") + self.unnamed(metadata.unlogged_commits())
         for path in only:
             if path not in self.found:
                 report.problem(f"{printable(path)}: the library has no such file or folder; see --list")
+
+    def put_back(self, videos: Iterable[HeldVideo]) -> None:
+        """Give each video the name that it had, and the damaged file a numbered one."""
+        places: dict[int, list[tuple[int, bytes]]] = collections.defaultdict(list)
+        for directory, names in self.names.items():
+            for name, number in names.items():
+                places[number].append((directory, name))
+        for video in videos:
+            if b"C" + video.inode.to_bytes(8, "big") not in self.pairs or places[video.inode]:
+                continue
+            own = (video.directory, video.name)
+            now = [] if video.overwritten_inode is None else places[video.overwritten_inode]
+            is_known = bool(video.name) and (video.directory == ROOT_INODE or bool(places[video.directory]))
+            for directory, name in [own] if is_known and own not in now else now:
+                names = self.names[directory]
+                free = next(other for n in itertools.count(1) if (other := numbered_name(name, n)) not in names)
+                if free == name or (directory, name) in self.damaged:
+                    names[free] = video.inode
+                else:
+                    names[free], names[name] = names[name], video.inode
+                    self.damaged[directory, name] = free
 
     def inode(self, number: int) -> Inode:
         key = number.to_bytes(8, "big")
@@ -1073,6 +1118,9 @@ class Tree:
         for name, number in sorted(self.names[directory].items()):
             if not self.is_wanted(path := prefix + name):
                 continue
+            if (other := self.damaged.get((directory, name))) is not None:
+                self.report.note(f"{printable(path)}: this is the version from before it was damaged; "
+                                 f"the later one is {printable(other)}")
             try:
                 require(is_safe_name(name), "its name is not valid")
                 inode = self.inode(number)
