@@ -12,6 +12,7 @@
 
 #include "common/base/table.h"
 #include "fs/admin/copy/library.h"
+#include "fs/admin/copy/mirror_freeze.h"
 #include "fs/admin/copy/mirror_staged.h"
 #include "fs/admin/copy/portable.h"
 #include "fs/admin/copy/rules.h"
@@ -83,7 +84,8 @@ struct copy {
 
     struct {
         bool is_empty, was_mirrored;
-    } target; /* of a restore */
+        struct mirror_freeze alarm; /* of its trash */
+    } target;                       /* of a restore */
     struct copy_library library;
     struct copy_root sources[COPY_ROOTS_MAX], destinations[COPY_ROOTS_MAX];
     unsigned source_count, destination_count;

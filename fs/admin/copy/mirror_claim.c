@@ -158,6 +158,18 @@ static int add_existing_names(const struct mirror *m, struct mirror_paths *list)
     return r;
 }
 
+/* `twin` has the path of `e` in the destination. During a hold the library may not have
+ * been asked, so its last judgement stays. */
+static bool is_judged_damaged(const struct mirror *m, const struct copy_entry *e,
+                              const struct mirror_name *twin)
+{
+    if (twin == NULL || !S_ISREG(e->mode) || e->state == COPY_DONE)
+        return false;
+    if (mirror_freeze_names(&m->freeze, mirror_folder(m), e->path, twin->inode))
+        return true;
+    return m->hold != NULL && mirror_paths_damaged(&m->paths, e->path, 'f', 0);
+}
+
 static int add_source_names(const struct mirror *m, bool is_final, struct mirror_paths *list)
 {
     int r = 0;
@@ -170,6 +182,8 @@ static int add_source_names(const struct mirror *m, bool is_final, struct mirror
 
         if (may_create || e->state == COPY_DONE)
             entry.flags |= MIRROR_PATH_OWN;
+        if (is_judged_damaged(m, e, twin))
+            entry.flags |= MIRROR_PATH_DAMAGED;
         r = mirror_paths_add(list, entry);
     }
     return r;

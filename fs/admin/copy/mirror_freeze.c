@@ -13,7 +13,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-#define NUMBER_BYTES 24
+#define NUMBER_BYTES     24
+#define WHOLE_PATH_BYTES ((size_t)2 * CLI_PATH_BYTES)
 
 static int compare_texts(const void *a, const void *b)
 {
@@ -58,11 +59,10 @@ static int add_entry(struct mirror_freeze *f, const struct vs_json *entry)
              vs_hex_bytes(hex, (uint8_t *)path, strlen(hex) / 2) < 0)
         return -EBADMSG;
     snprintf(inode, sizeof(inode), "%llu", cli_number(entry, "inode"));
-    if (is_mass_change)
-        cut_to_subtree(path);
-    if (!set_add(is_mass_change ? &f->subtrees : &f->paths, path) || !set_add(&f->inodes, inode))
+    if (!set_add(&f->paths, path) || !set_add(&f->inodes, inode))
         return -ENOMEM;
-    return 0;
+    cut_to_subtree(path);
+    return is_mass_change && !set_add(&f->subtrees, path) ? -ENOMEM : 0;
 }
 
 int mirror_freeze_add(struct mirror_freeze *f, const char *mount)
@@ -98,17 +98,29 @@ void mirror_freeze_close(struct mirror_freeze *f)
     tdestroy(vs_take(&f->inodes), free);
 }
 
+static void path_join(const char *folder, const char *path, char ret[WHOLE_PATH_BYTES])
+{
+    snprintf(ret, WHOLE_PATH_BYTES, "%s%s%s", folder, folder[0] != '\0' ? "/" : "", path);
+}
+
+bool mirror_freeze_names(const struct mirror_freeze *f, const char *folder, const char *path,
+                         uint64_t inode)
+{
+    char whole[WHOLE_PATH_BYTES], number[NUMBER_BYTES];
+
+    snprintf(number, sizeof(number), "%" PRIu64, inode);
+    path_join(folder, path, whole);
+    return set_has(&f->inodes, number) || set_has(&f->paths, whole);
+}
+
 bool mirror_freeze_covers(const struct mirror_freeze *f, const char *folder, const char *path,
                           uint64_t inode)
 {
-    char whole[2 * CLI_PATH_BYTES], number[NUMBER_BYTES];
+    char subtree[WHOLE_PATH_BYTES];
 
-    snprintf(number, sizeof(number), "%" PRIu64, inode);
-    snprintf(whole, sizeof(whole), "%s%s%s", folder, folder[0] != '\0' ? "/" : "", path);
-    if (set_has(&f->inodes, number) || set_has(&f->paths, whole))
-        return true;
-    cut_to_subtree(whole);
-    return set_has(&f->subtrees, whole);
+    path_join(folder, path, subtree);
+    cut_to_subtree(subtree);
+    return set_has(&f->subtrees, subtree) || mirror_freeze_names(f, folder, path, inode);
 }
 
 void mirror_announce_deletion(const char *mount, uint64_t inode)

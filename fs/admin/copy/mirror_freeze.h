@@ -21,6 +21,9 @@ void mirror_freeze_close(struct mirror_freeze *f);
 /* `path` is below `folder` of the library. `inode` is that of the source, or 0. */
 bool mirror_freeze_covers(const struct mirror_freeze *f, const char *folder, const char *path,
                           uint64_t inode);
+/* The same for only the files that were lost, without the others in their subtrees. */
+bool mirror_freeze_names(const struct mirror_freeze *f, const char *folder, const char *path,
+                         uint64_t inode);
 
 /* Tell a second library that its source has judged the loss of this file. If that fails, it may
  * raise an alarm of its own. */

@@ -64,7 +64,8 @@ static void sort_and_merge(struct mirror_paths *p)
     p->count = count;
 }
 
-bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type, uint64_t inode)
+static bool has_flag(const struct mirror_paths *p, const char *path, char type, uint64_t inode,
+                     uint8_t flag)
 {
     const struct mirror_path key = { .path = path, .type = type, .inode = inode };
     size_t low = 0, high = p->count;
@@ -82,10 +83,20 @@ bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type,
         e = &p->entries[low];
         if (strcmp(e->path, path) != 0 || e->type != type || (inode != 0 && e->inode != inode))
             return false;
-        if ((e->flags & MIRROR_PATH_OWN) != 0)
+        if ((e->flags & flag) != 0)
             return true;
     }
     return false;
+}
+
+bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type, uint64_t inode)
+{
+    return has_flag(p, path, type, inode, MIRROR_PATH_OWN);
+}
+
+bool mirror_paths_damaged(const struct mirror_paths *p, const char *path, char type, uint64_t inode)
+{
+    return has_flag(p, path, type, inode, MIRROR_PATH_DAMAGED);
 }
 
 /* ---- the file ---- */

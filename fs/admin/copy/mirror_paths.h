@@ -16,6 +16,8 @@ enum mirror_path_flags {
     MIRROR_PATH_OWN = 1,    /* The mirror has made, or is about to make, this name. */
     MIRROR_PATH_WANTED = 2, /* The source had this name in the last run. */
     MIRROR_PATH_FORMER = 4, /* The source had it earlier, and the copy is still staged. */
+    /* The source's file has replaced this copy's, and the library has raised an alarm for that. */
+    MIRROR_PATH_DAMAGED = 8,
 };
 
 struct mirror_path {
@@ -46,5 +48,8 @@ int mirror_paths_save(struct mirror_paths *p, int state);
 
 /* Whether the list has this name with MIRROR_PATH_OWN. The `inode` 0 matches any. */
 bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type, uint64_t inode);
+/* Whether the list has this name with MIRROR_PATH_DAMAGED. */
+bool mirror_paths_damaged(const struct mirror_paths *p, const char *path, char type,
+                          uint64_t inode);
 
 #endif

@@ -28,9 +28,10 @@ static int open_parent(int root, const char *path)
 
 /* ---- listing ---- */
 
-static int add(struct mirror_staged_list *list, const char *name, const char *path, bool is_wanted)
+static int add(struct mirror_staged_list *list, const char *name, const char *path, uint8_t flags)
 {
-    struct mirror_staged s = { .is_wanted = is_wanted };
+    struct mirror_staged s = { .is_wanted = (flags & MIRROR_PATH_WANTED) != 0,
+                               .is_damage = (flags & MIRROR_PATH_DAMAGED) != 0 };
 
     if (vs_array_room(list->entries, list->count, list->cap) < 0)
         return -ENOMEM;
@@ -72,14 +73,14 @@ static int add_file(struct mirror_staged_list *list, int root, const struct mirr
             continue;
         parent = open_parent(root, e->path);
         if (parent >= 0)
-            r = add(list, name, e->path, (e->flags & MIRROR_PATH_WANTED) != 0);
+            r = add(list, name, e->path, e->flags);
         else
-            r = add(list, name, base_name(e->path), false);
+            r = add(list, name, base_name(e->path), 0);
     }
     if (r < 0 || list->count > before)
         return r;
     snprintf(nameless, sizeof(nameless), NAMELESS_PREFIX "%.*s", MIRRORS_IDENTITY_BYTES, name);
-    return add(list, name, nameless, false);
+    return add(list, name, nameless, 0);
 }
 
 static int compare_staged(const void *a, const void *b)
@@ -153,7 +154,7 @@ int mirror_staged_load(int root, const char *id, struct mirror_staged_list *ret)
         struct mirror_staged *s = &ret->entries[i];
         const bool is_newest = i == 0 || strcmp(s[-1].path, s->path) != 0;
 
-        s->displaces = is_newest && s->is_wanted && has_older_copy(root, id, s);
+        s->displaces = is_newest && s->is_wanted && !s->is_damage && has_older_copy(root, id, s);
     }
     return r;
 }

@@ -17,7 +17,9 @@ struct mirror_staged {
     char name[MIRRORS_IDENTITY_BYTES];
     char *path;     /* Its directory exists in the mirror. */
     bool is_wanted; /* The source had this file at this path in the last run. */
-    bool displaces; /* It is newer than the copy that has the path, which gets a numbered name. */
+    bool is_damage; /* The library has raised an alarm because it replaced the copy at this path. */
+    /* It is newer than that copy and no damage, so the copy gets a numbered name. */
+    bool displaces;
 };
 
 /* Sorted by path, and then with the newest first. */

@@ -31,6 +31,11 @@ int restore_repair(struct copy *c, bool is_dry_run);
  * after a message. */
 int restore_repair_file(struct copy *c, int file, int copy);
 
+/* The library has another file than the mirror at the path of `e`, as `name` in `dir`. Give it a
+ * numbered name if the trash has raised an alarm because it replaced a file. Returns whether the
+ * path is free now. */
+bool restore_displace_damage(struct copy *c, const struct copy_entry *e, int dir, const char *name);
+
 /* ---- restore_settings.c ---- */
 
 /* These replace no setting of the library, and report each that they leave out. */

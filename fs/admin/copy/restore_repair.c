@@ -132,6 +132,26 @@ static void repair_if_unreadable(struct repair *r, const char *path)
     }
 }
 
+bool restore_displace_damage(struct copy *c, const struct copy_entry *e, int dir, const char *name)
+{
+    char numbered[COPY_NAME_BYTES], text[COPY_NAME_BYTES + 64];
+    int r = -EEXIST;
+
+    /* Of several copies with one path, only the first is meant to have it. */
+    if (e->earlier != NULL || !mirror_freeze_names(&c->target.alarm, restore_folder(c), e->path, 0))
+        return false;
+    for (unsigned number = 2; r == -EEXIST && number <= COPY_NUMBER_MAX; number++) {
+        copy_numbered_name(name, number, numbered);
+        r = copy_rename(dir, name, numbered);
+    }
+    if (r < 0)
+        return false;
+    snprintf(text, sizeof(text), "from the mirror; the damaged file is now %s", numbered);
+    c->repaired++;
+    copy_report(c, COPY_REPAIRED, e, text);
+    return true;
+}
+
 static int compare_names(const FTSENT **a, const FTSENT **b)
 {
     return strcmp((*a)->fts_name, (*b)->fts_name);
@@ -149,6 +169,8 @@ int restore_repair(struct copy *c, bool is_dry_run)
 
     if (walk == NULL)
         return cli_fail("%s: %s", c->destinations->path, strerror(errno));
+    /* Without this list a damaged file keeps its name, and its copy is reported beside it. */
+    (void)mirror_freeze_add(&c->target.alarm, c->library.mount);
     for (const struct copy_entry *e = c->first; e != NULL; e = e->next)
         if (S_ISREG(e->mode) && e->state != COPY_FAILED)
             copies[r.count++] = (struct sized_copy){ e->size, e };

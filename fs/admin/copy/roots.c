@@ -351,6 +351,7 @@ void copy_close(struct copy *c)
     }
     roots_close(c->sources, &c->source_count);
     roots_close(c->destinations, &c->destination_count);
+    mirror_freeze_close(&c->target.alarm);
     copy_library_close(&c->library);
 }
 

@@ -298,6 +298,15 @@ static bool is_path_claimed(const struct transfer *t, const struct copy_entry *e
     return false;
 }
 
+static bool is_damage_displaced(struct transfer *t, const struct target *to, int dir)
+{
+    const bool are_files = S_ISREG(t->st.st_mode) && S_ISREG(to->st.st_mode);
+
+    if (!t->c->is_restore || !are_files || t->is_source_damaged)
+        return false;
+    return restore_displace_damage(t->c, to->entry, dir, to->name);
+}
+
 /* Find the first numbered name that has a copy of the source, or is free. */
 static int find_target(struct transfer *t, struct target *to)
 {
@@ -320,6 +329,8 @@ static int find_target(struct transfer *t, struct target *to)
         if (fd < 0)
             return fd == -ENOENT ? 0 : fail(t, fd, "cannot open its path in the destination");
         r = compare(t, to, dir, fd);
+        if (r == 0 && number == 1 && is_damage_displaced(t, to, dir))
+            return 0;
         to->exists = r > 0;
         if (to->exists && t->anchor == NULL)
             t->anchor = to;
