@@ -2,10 +2,12 @@
  *
  * Happy path: for each path at or below PATH, the newest deletion is restored, with the deleted
  * directories above it. A name that is taken is left alone. If PATH itself is an existing file, its
- * newest content in the trash is restored beside it, under a numbered name. */
+ * newest content in the trash is restored beside it, under a numbered name. A video whose
+ * replacement was judged damaged comes first, and the replacement gets the numbered name. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/trash_alarms.h"
 #include "fs/mount/trash/plan.h"
 #include "fs/mount/tree/file_acl.h"
 #include "meta/model/name.h"
@@ -304,6 +306,105 @@ static const struct trash_place *place_for(struct restore *r, const struct trash
     return is_candidate(p, t) ? &t->place : NULL;
 }
 
+/* ---- videos with a damaged replacement ---- */
+
+/* The file that has the video's name now may be a sound one that came later. */
+static bool is_damage(struct plan *p, const struct trash_record *video, const struct ns_attr *file)
+{
+    struct meta_req req = { .op = META_MEDIA, .ino = file->ino };
+    struct mf_media media = { .duration_ms = 0 };
+    bool is_damaged;
+
+    if (trash_alarms_include(p->fs->trash_alarms, video->seq))
+        return true;
+    if ((file->flags & NS_F_MEDIA_DUE) != 0)
+        return false;
+    if (plan_check(p, meta_call(p->fs->meta, &req)) == 0)
+        (void)mf_media_decode(req.bytes.data, req.bytes.len, &media);
+    is_damaged = trash_judge(video->duration_ms, &media) != TRASH_HOLD_NONE;
+    mf_media_close(&media);
+    vs_buf_close(&req.bytes);
+    return is_damaged;
+}
+
+/* Plan to give the file `ino` a numbered name, for this action. False: it must keep its name. */
+static bool displace_damage(struct restore *r, const struct action *video, uint64_t ino)
+{
+    const struct trash_place *at = &video->to;
+    struct trash_record *t = plan_alloc(r->p, sizeof(*t));
+    struct ns_attr attr;
+    struct action a;
+
+    if (t == NULL || plan_getattr(r->p, ino, &attr) < 0 || !S_ISREG(attr.mode))
+        return false;
+    if (!is_damage(r->p, video->record, &attr))
+        return false;
+    *t = (struct trash_record){ .kind = TRASH_REMOVED,
+                                .ino = ino,
+                                .mode = attr.mode,
+                                .uid = attr.uid,
+                                .gid = attr.gid,
+                                .place = *at };
+    a = action_of(r->p, t, at->dir);
+    if (a.status != ACTION_DUE)
+        return false;
+    a.kind = ACTION_MOVE;
+    a.from = *at;
+    number_name(r, &a);
+    a.is_numbered = false;
+    add_claimed(r, a);
+    return true;
+}
+
+static bool can_restore(struct plan *p, const struct action *a)
+{
+    struct trash_version version = { .ids = NULL };
+    const int r = a->kind == ACTION_EXTRACT ? version_prepare(p, a, &version) : 0;
+
+    free(version.ids);
+    free(version.current_ids);
+    return a->status == ACTION_DUE && r == 0;
+}
+
+/* False: the video does not get its name, and is left to restore_record(). */
+static bool restore_video(struct restore *r, const struct trash_record *t,
+                          const struct trash_place *at)
+{
+    const uint64_t parent = parent_of(r, at, 0);
+    struct action a = action_of(r->p, t, parent);
+    struct claim owner;
+    bool is_planned;
+
+    a.to = *at;
+    a.to.dir = parent;
+    if (!can_restore(r->p, &a))
+        return false;
+    owner = name_owner(r, parent, at->name, at->name_len, &is_planned);
+    if (is_planned || (owner.ino != 0 && !displace_damage(r, &a, owner.ino)))
+        return false;
+    add_claimed(r, a);
+    return true;
+}
+
+/* True: PATH was such a video, so nothing more is to be restored. */
+static bool restore_videos(struct restore *r)
+{
+    struct plan *p = r->p;
+    struct trash_alarm alarm;
+
+    if (p->state.held_files == 0 ||
+        plan_check(p, trash_alarms_get(p->fs->trash_alarms, TRASH_ALARMS_FRESH, &alarm)) < 0)
+        return false;
+    for (size_t n = p->record_count; n-- > 0 && p->list.error == 0;) {
+        const struct trash_record *t = &p->records[n];
+        const struct trash_place *at = t->hold != TRASH_HOLD_NONE ? place_for(r, t) : NULL;
+
+        if (at != NULL && restore_video(r, t, at) && at->path_len == p->path_len)
+            return true;
+    }
+    return false;
+}
+
 static void keep_claim(void *claim)
 {
     (void)claim; /* The plan owns it. */
@@ -313,11 +414,13 @@ void plan_restore(struct plan *p)
 {
     struct restore r = { .p = p };
     struct ns_attr attr;
+    bool is_done;
 
     if (plan_resolve(p, p->q->path, p->path_len, &r.file_at, &attr) == 0 && S_ISREG(attr.mode) &&
         plan_may_list(p, r.file_at.dir))
         r.file = attr.ino;
-    for (size_t n = p->record_count; n-- > 0 && p->list.error == 0;) {
+    is_done = restore_videos(&r);
+    for (size_t n = p->record_count; !is_done && n-- > 0 && p->list.error == 0;) {
         const struct trash_place *at = place_for(&r, &p->records[n]);
 
         if (at != NULL && restore_record(&r, &p->records[n], at))

@@ -42,9 +42,9 @@ vs_remount
 trash config days=7 >/dev/null
 trash_is "$HOLDS" "\"$held\""
 trash restore "$MNT/shorter.mkv" >/dev/null
-same "$sample" "$MNT/shorter (2).mkv"
+same "$sample" "$MNT/shorter.mkv"
 equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.released, .trash.held_files]')" '[1,3]'
-rm "$MNT/shorter (2).mkv"
+rm "$MNT/shorter.mkv"
 cured_at_once trash_hold release
 await "$PATIENCE_S" status_is .state ok
 
