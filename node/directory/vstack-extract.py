@@ -1066,7 +1066,8 @@ class Tree:
             require_format(value[0], 1, "a name")
             self.names[directory][name] = Fields(value, 1).number(8)
         self.damaged: dict[tuple[int, bytes], bytes] = {}  # the other name of the file that had this one
-        self.put_back(held_videos(self.pairs))
+        if videos := list(held_videos(self.pairs)):
+            self.put_back(videos)
         self.items = self.children(ROOT_INODE, b"") + self.unnamed(metadata.unlogged_commits())
         for path in only:
             if path not in self.found:

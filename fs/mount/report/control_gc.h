@@ -11,7 +11,9 @@
  * With "prepare": true in `cmd`, it only lets rebuilt metadata write its first snapshot.
  *
  * `unknown_count` and `unknown_files` are those of meta/gc/unknown_files.h. If there are any, "yes"
- * is refused and "prepare" does nothing, unless `cmd` has "give_up_files": true. */
+ * is refused and "prepare" does nothing, unless `cmd` has "give_up_files": true. The same
+ * applies while a node is down that a salvage with losses has lacked. Unknown files begin a
+ * deletion hold, by which `recover` knows of them. */
 int control_gc(struct vsfs *fs, bool yes, const struct vs_json *cmd, struct vs_json *answer,
                char *why);
 
