@@ -18,7 +18,7 @@ struct scan {
     box_scan_read_fn *read;
     void *arg;
     unsigned reads;
-    bool has_length; /* The container has stated where it ends. */
+    uint64_t end; /* where the container has stated that it ends; 0: it has not */
     uint8_t b[BOX_SCAN_READ_BYTES];
 };
 
@@ -104,9 +104,10 @@ static uint64_t mov_whole_bytes(struct scan *s)
     struct mov_box box;
     uint64_t at = 0;
 
-    s->has_length = mov_ends_with_its_index(s);
-    if (s->has_length)
+    if (mov_ends_with_its_index(s)) {
+        s->end = s->size;
         return 0;
+    }
     while (mov_box_at(s, at, &box) == 1) {
         const uint8_t *type = (const uint8_t *)box.type;
         bool is_known = is_one_of(type, "ftypstypmoovmoofmdatmetamfrasidxssixemsgprftuuidpdin");
@@ -126,7 +127,7 @@ static uint64_t mov_whole_bytes(struct scan *s)
     }
     if (s->reads == BOX_SCAN_READS_MAX)
         return 0;
-    s->has_length = has_media && !is_open_ended;
+    s->end = has_media && !is_open_ended ? at : 0;
     /* Media without an index cannot be played, nor an index without media, so more bytes must
      * follow. Some muxers write the index last, recorders write it first. */
     return has_media != has_index ? s->size + 8 : 0;
@@ -148,6 +149,29 @@ bool box_scan_is_init_segment(uint64_t size, box_scan_read_fn *read, void *arg)
         at += is_one_of(type, "moov") ? 8 : box.bytes; /* Continue with its children. */
     }
     return has_fragments && at == size;
+}
+
+bool box_scan_is_padding(uint64_t size, uint64_t from, uint64_t to, box_scan_read_fn *read,
+                         void *arg)
+{
+    struct scan s = { .size = size, .read = read, .arg = arg };
+    struct mov_box box;
+    uint64_t at = 0;
+
+    if (!mov_begins(&s))
+        return false;
+    while (at + 8 <= from && mov_box_at(&s, at, &box) == 1 && box.bytes > 0 &&
+           box.bytes <= size - at) {
+        const uint8_t *type = (const uint8_t *)box.type;
+
+        if (from >= at + box.bytes)
+            at += box.bytes;
+        else if (is_one_of(type, "moovudta"))
+            at += 8; /* Continue with its children. */
+        else         /* The size of the next box begins with up to three zeros. */
+            return is_one_of(type, "freeskip") && to <= at + box.bytes + 3;
+    }
+    return false;
 }
 
 /* ---- Matroska and WebM ---- */
@@ -177,8 +201,9 @@ static uint64_t ebml_whole_bytes(struct scan *s)
         bytes = box_scan_be(s->b + id, n) & unknown;
         if (bytes == unknown || bytes > BYTES_MAX - at - id - n)
             return 0;
-        s->has_length = s->has_length || box_scan_be(s->b, id) == 0x18538067;
         at += id + n + bytes;
+        if (s->end > 0 || box_scan_be(s->b, id) == 0x18538067)
+            s->end = at;
         if (at > s->size)
             return at;
     }
@@ -195,10 +220,12 @@ static uint64_t riff_whole_bytes(struct scan *s)
            memcmp(s->b + 8, "AVI", 3) == 0) {
         uint64_t bytes = get_le(s->b + 4, 4);
 
-        s->has_length = bytes != 0 && bytes != UINT32_MAX;
-        if (!s->has_length)
+        if (bytes == 0 || bytes == UINT32_MAX) {
             /* The size was not filled in, so the file was never finished, or it is a stream. */
+            s->end = 0;
             return 0;
+        }
+        s->end = at + 8 + bytes;
         at += 8 + bytes + (bytes & 1);
         if (at > s->size)
             return at > s->size + RIFF_SLACK ? at : 0;
@@ -219,7 +246,7 @@ static uint64_t asf_whole_bytes(struct scan *s)
             if (!scan_load(s, at + 88, 4) || (s->b[0] & 1) != 0 || !scan_load(s, at + 40, 8))
                 return 0; /* A broadcast has no size. */
             bytes = get_le(s->b, 8);
-            s->has_length = bytes > 0 && bytes <= BYTES_MAX;
+            s->end = bytes <= BYTES_MAX ? bytes : 0;
             return bytes > s->size && bytes <= BYTES_MAX ? bytes : 0;
         }
         bytes = get_le(s->b + 16, 8);
@@ -315,8 +342,8 @@ static uint64_t mxf_whole_bytes(struct scan *s)
     if (footer_at == 0 || footer_at > BYTES_MAX)
         return 0; /* A writer that cannot seek leaves the position open. */
     end = mxf_footer_end(s, footer_at);
-    s->has_length = end > 0 && end <= BYTES_MAX;
-    return s->has_length && end > s->size ? end : 0;
+    s->end = end <= BYTES_MAX ? end : 0;
+    return s->end > s->size ? s->end : 0;
 }
 
 /* ---- any container ---- */
@@ -343,9 +370,12 @@ uint64_t box_scan_whole_bytes(uint64_t size, box_scan_read_fn *read, void *arg)
     return scan_whole_bytes(&s);
 }
 
-bool box_scan_has_length(uint64_t size, box_scan_read_fn *read, void *arg)
+uint64_t box_scan_stated_end(uint64_t size, box_scan_read_fn *read, void *arg)
 {
     struct scan s = { .size = size, .read = read, .arg = arg };
+    const uint64_t whole_bytes = scan_whole_bytes(&s);
 
-    return scan_whole_bytes(&s) > 0 || s.has_length;
+    if (whole_bytes > 0)
+        return whole_bytes;
+    return s.end <= size ? s.end : 0; /* Within RIFF_SLACK, neither answer is certain. */
 }

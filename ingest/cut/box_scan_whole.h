@@ -4,8 +4,8 @@
  * top-level boxes of mp4 and mov (ISO/IEC 14496-12, 4.2), the Segment of Matroska and WebM (RFC
  * 9559, 5.1), the RIFF chunks of AVI with their OpenDML continuations, the file size in the header
  * of ASF, the position of the footer in the header of MXF (SMPTE ST 377-1). Only sizes are read,
- * never the media. TS, PS, FLV, Ogg and live streams hold no such size. Bytes after a complete film
- * are ignored. Any input gives an answer. */
+ * never the media. Live streams hold no such size. Bytes after a complete film are ignored;
+ * ingest/cut/file_end.h judges them, and other formats. Any input gives an answer. */
 #ifndef VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 #define VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 
@@ -24,9 +24,13 @@ typedef int64_t box_scan_read_fn(void *arg, uint64_t offset, void *bytes, size_t
  * it is complete, or the container has no size, or the file cannot be read. */
 uint64_t box_scan_whole_bytes(uint64_t size, box_scan_read_fn *read, void *arg);
 
-/* Say whether the container states where the file ends, so that a result of 0 from
- * box_scan_whole_bytes() is evidence that it is complete. */
-bool box_scan_has_length(uint64_t size, box_scan_read_fn *read, void *arg);
+/* Return where the container ends by its own sizes, which is beyond an incomplete file. 0: it does
+ * not say, or the file cannot be read. */
+uint64_t box_scan_stated_end(uint64_t size, box_scan_read_fn *read, void *arg);
+
+/* Say whether [from, to) lies in a box of an mp4 or mov that only reserves space. */
+bool box_scan_is_padding(uint64_t size, uint64_t from, uint64_t to, box_scan_read_fn *read,
+                         void *arg);
 
 /* Say whether the file is the initialization segment of a fragmented mp4 (RFC 8216, 3.3): it ends
  * with a `moov` that announces fragments, and has no media. As a video it is incomplete. */

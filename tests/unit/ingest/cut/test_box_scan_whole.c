@@ -250,10 +250,10 @@ static void mxf_ends_with_the_footer_that_its_header_names(void **state)
         assert_in_range(WHOLE(pieces, size), size + 1, end);
     assert_int_equal(WHOLE(pieces, end), 0);
     assert_int_equal(WHOLE(pieces, end + 100), 0);
-    assert_true(box_scan_has_length(end, sparse_read, &f));
+    assert_int_equal(box_scan_stated_end(end, sparse_read, &f), end);
     pieces[1].bytes = "\0\0\0\0\0\0\0\0"; /* a stream */
     assert_int_equal(WHOLE(pieces, 2000), 0);
-    assert_false(box_scan_has_length(end, sparse_read, &f));
+    assert_int_equal(box_scan_stated_end(end, sparse_read, &f), 0);
     pieces[1].bytes = "\x7f\xff\xff\xff\xff\xff\xff\xff";
     assert_int_equal(WHOLE(pieces, 2000), 0);
 }
