@@ -33,6 +33,8 @@ struct redundancy_rules {
     uint64_t day_bytes;
     bool single_parity; /* The owner has accepted schemes rs:K+1, which survive one failure. */
     bool drain_failing; /* A disk that reports its own failure is drained. */
+    /* The owner has stated that the storage below each node survives a failed disk by itself. */
+    bool redundant_storage;
 };
 
 extern const struct redundancy_rules redundancy_rules_default;

@@ -12,10 +12,10 @@
 #define HEAT_MAX       1000000000
 #define DAYS_MAX       3650
 
-const char *const redundancy_rules_names[REDUNDANCY_RULES] = { "hot_above",     "cold_at",
-                                                               "cold_days",     "hot",
-                                                               "cold",          "day_bytes",
-                                                               "single_parity", "drain_failing" };
+const char *const redundancy_rules_names[REDUNDANCY_RULES] = {
+    "hot_above",     "cold_at",       "cold_days",        "hot", "cold", "day_bytes",
+    "single_parity", "drain_failing", "redundant_storage"
+};
 
 /* The field of a setting: one of the pointers is not NULL. */
 struct field {
@@ -37,6 +37,7 @@ static bool field_of(struct redundancy_rules *r, const char *name, struct field 
         { .size = &r->day_bytes },
         { .flag = &r->single_parity },
         { .flag = &r->drain_failing },
+        { .flag = &r->redundant_storage },
     };
 
     for (unsigned i = 0; i < REDUNDANCY_RULES; i++) {
@@ -75,7 +76,7 @@ int redundancy_rules_set(struct redundancy_rules *r, const char *name, const cha
     if (!field_of(r, name, &f)) {
         vs_why_printf(why,
                       "%.40s is not a setting; use hot_above, cold_at, cold_days, hot, cold, "
-                      "day_bytes, single_parity or drain_failing",
+                      "day_bytes, single_parity, drain_failing or redundant_storage",
                       name);
         return -EINVAL;
     }
@@ -181,7 +182,8 @@ bool redundancy_rules_same(const struct redundancy_rules *a, const struct redund
     return a->hot_above == b->hot_above && a->cold_at == b->cold_at &&
            a->cold_days == b->cold_days && a->day_bytes == b->day_bytes &&
            a->single_parity == b->single_parity && a->drain_failing == b->drain_failing &&
-           vs_form_same(&a->hot, &b->hot) && vs_form_same(&a->cold, &b->cold);
+           a->redundant_storage == b->redundant_storage && vs_form_same(&a->hot, &b->hot) &&
+           vs_form_same(&a->cold, &b->cold);
 }
 
 int redundancy_rules_print(const struct redundancy_rules *r, struct vs_buf *ret)

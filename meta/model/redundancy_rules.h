@@ -16,7 +16,7 @@
 /* The extended attribute of the root folder that has the text. */
 #define REDUNDANCY_RULES_XATTR "user.vstack.rules"
 
-#define REDUNDANCY_RULES       8
+#define REDUNDANCY_RULES       9
 #define REDUNDANCY_VALUE_BYTES 24
 
 extern const char *const redundancy_rules_names[REDUNDANCY_RULES];

@@ -196,5 +196,6 @@ struct vs_json *redundancy_config_json(const struct redundancy_rules *rules,
     vs_json_set_u64(j, "day_bytes", rules->day_bytes);
     vs_json_set_text(j, "single_parity", rules->single_parity ? "yes" : "no");
     vs_json_set_text(j, "drain_failing", rules->drain_failing ? "yes" : "no");
+    vs_json_set_text(j, "redundant_storage", rules->redundant_storage ? "yes" : "no");
     return j;
 }

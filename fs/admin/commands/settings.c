@@ -202,6 +202,7 @@ static const struct {
     { "day_bytes", "daily limit on bytes written to convert files" },
     { "single_parity", "allow rs:K+1, which survives only one failed disk" },
     { "drain_failing", "move the data off a disk that reports its own failure" },
+    { "redundant_storage", "every node is on RAID, and survives a failed disk" },
 };
 
 static void config_print(const struct vs_json *config)

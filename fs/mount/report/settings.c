@@ -5,6 +5,7 @@
 #include "meta/client/tree_walk.h"
 #include "meta/model/redundancy_rules.h"
 #include "meta/prices/prices.h"
+#include "meta/tiering/redundancy_config.h"
 #include <string.h>
 #include <sys/stat.h>
 
@@ -48,6 +49,23 @@ int settings_of_inode(struct vsfs *fs, uint64_t ino, struct vs_json *ret)
     return r;
 }
 
+/* A mirror may be restored to other disks, of which the owner has stated nothing. */
+static int add_rules(struct vsfs *fs, struct vs_json *j)
+{
+    struct redundancy_rules rules;
+    struct vs_buf text = { 0 };
+    int r = redundancy_config_read(fs->meta, &rules);
+
+    if (r < 0)
+        return r;
+    rules.redundant_storage = false;
+    r = redundancy_rules_print(&rules, &text);
+    if (r == 0 && text.len > 0)
+        vs_json_set_bytes(j, "rules", text.data, text.len);
+    vs_buf_close(&text);
+    return r;
+}
+
 int settings_of_library(struct vsfs *fs, uint64_t dir, struct vs_json *ret)
 {
     struct trash_state trash;
@@ -61,7 +79,7 @@ int settings_of_library(struct vsfs *fs, uint64_t dir, struct vs_json *ret)
         dir = dir != NS_INO_ROOT ? parent : 0;
     }
     if (r == 0)
-        r = add_attribute(fs, NS_INO_ROOT, REDUNDANCY_RULES_XATTR, "rules", ret);
+        r = add_rules(fs, ret);
     if (r == 0)
         r = add_attribute(fs, NS_INO_ROOT, PRICES_XATTR, "prices", ret);
     return r;

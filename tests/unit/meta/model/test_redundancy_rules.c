@@ -14,7 +14,7 @@ static const struct redundancy_domains domains = { .of = { 5, 5, 0 } };
 static void settings_read_back_as_they_were_written(void **state)
 {
     static const char *const values[REDUNDANCY_RULES] = {
-        "200", "50", "3", "replicate:4@disk", "rs:4+2@bucket", "1099511627777", "yes", "no"
+        "200", "50", "3", "replicate:4@disk", "rs:4+2@bucket", "1099511627777", "yes", "no", "yes"
     };
     struct redundancy_rules r = redundancy_rules_default, back;
     char why[VS_WHY_BYTES], value[REDUNDANCY_VALUE_BYTES];
