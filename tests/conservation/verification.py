@@ -286,7 +286,7 @@ def stated_tolerances(scene, mount):
         if scene.ledger.copies[place].is_logged and not scene.ledger.is_forfeited(place):
             tolerances[place.content] = disks
             with contextlib.suppress(OSError):
-                if trusts_safe and os.getxattr(f'{mount.path}/{place.path}', 'user.vstack.safe') == b'yes':
+                if trusts_safe and os.getxattr(f'{mount.path}/{place.path}', 'user.vstack.durable') == b'yes':
                     tolerances[place.content] = 1
     return tolerances
 

@@ -30,6 +30,7 @@ cp "$WORK"/{video.mkv,bytes} "$MNT/inbox"
 await "$PATIENCE_S" test -e "$MNT/video.mkv" -a -e "$MNT/bytes"
 reads_back_uncached "after the upload"
 await "$PATIENCE_S" vs_info "$MNT/video.mkv" '.duration_ms > 0' # The sandbox of the parser works.
+redundant_storage
 vs safe "$MNT/video.mkv"
 
 step "a cached listing, and a change that the kernel does not see"

@@ -353,6 +353,11 @@ vs() {
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" 2>>"$CASE_DIR/vstackfs.err"
 }
 
+# redundant_storage: the nodes of $MNT share a disk, which stands for a RAID, so originals may be deleted.
+redundant_storage() {
+    vs redundancy config redundant_storage=yes --mount "$MNT" >/dev/null
+}
+
 # last_moment FILE: salvage said so in FILE, and nothing is lost but what was on its way to the stores.
 last_moment() {
     grep -q 'LOST: ' "$1" && ! grep 'LOST: ' "$1" | finds -v 'the newest record of the journal'

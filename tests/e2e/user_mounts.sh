@@ -35,6 +35,7 @@ as anna "$VSTACKFS" --data /home/anna/films /home/anna/videos
 as anna cp "$WORK/film.mkv" videos/inbox/
 as anna timeout "$PATIENCE_S" sh -c 'until [ -e videos/film.mkv ]; do sleep 0.05; done'
 as anna cmp "$WORK/film.mkv" videos/film.mkv
+as anna "$VSTACKFS" redundancy config redundant_storage=yes --mount videos
 as anna "$VSTACKFS" safe videos/film.mkv
 as anna "$VSTACKFS" status || [ $? -eq 3 ]
 [ "$(as anna stat -c %U videos/film.mkv)" = anna ]

@@ -331,7 +331,7 @@ def delete_original(world, dice):
     path = dice.pick(doubtful if doubtful and dice.chance(0.5) else contents)
     asked = dice.pick((path, path, os.path.dirname(path)))
     world.say(asked)
-    if world.machine.execute('safe', world.path(asked)).returncode != 0:
+    if world.machine.execute('safe', world.path(asked)).returncode not in (0, 3):  # 3: no fault was found
         return
     for path, data in contents.items():
         if is_within(path, asked) and data in world.model.cut_off:

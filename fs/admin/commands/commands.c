@@ -71,11 +71,13 @@ const struct cli_command cli_commands[] = {
       "vstackfs wait /mnt/videos/wedding.mkv --progress" },
     { "safe", "FILE|DIR", cli_safe, "--original --json",
       "check whether the original of a video can be deleted",
-      "Prints yes or no, with the reason. The exit status is 0 only for yes. Yes means that the "
-      "file, or every file below DIR, has its full redundancy and shows no sign of an interrupted "
-      "copy. Only --original proves that a copy is complete.",
+      "Checks that FILE, or every file below DIR, is complete, has its full redundancy, and "
+      "survives the loss of a disk. Only --original proves that the content is equal. If every "
+      "node is on RAID, state that with the setting redundant_storage=yes of redundancy config.",
       "vstackfs safe /mnt/videos/wedding.mkv\n"
-      "vstackfs safe /mnt/videos/Holiday --original /media/card/Holiday" },
+      "vstackfs safe /mnt/videos/Holiday --original /media/card/Holiday",
+      "Exit status:\n0\tYes: the original can be deleted.\n1\tNo, or the check failed.\n"
+      "3\tUnknown: a format does not show whether the file is complete; use --original." },
     { "import", "SOURCE... DEST", cli_import, "--move --dry-run --force --progress --json",
       "copy or move directories into the library",
       "Merges the contents of each SOURCE into the existing directory DEST, with hard links, holes "

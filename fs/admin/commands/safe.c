@@ -3,7 +3,7 @@
  * Happy path: the mount judges each file (fs/mount/report/safe.h). With --original, the walk
  * follows the original, and each of its entries must have an identical copy. Failure: whatever
  * cannot be read or compared is a "no", and so is a directory without files, which may be an
- * unmounted disk. */
+ * unmounted disk. The exit code is 0 for "yes", 1 for "no", and EXIT_UNKNOWN for "unknown". */
 #include "fs/mount/report/safe.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
@@ -18,21 +18,37 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define TEXT_BYTES (SAFE_TEXT_BYTES + 64)
+#define TEXT_BYTES   (SAFE_TEXT_BYTES + 64)
+#define EXIT_UNKNOWN 3 /* Only --original can tell. */
 
 struct walk {
     const struct cli_args *args;
-    unsigned long long files, unsafe;
-    unsigned long long unchecked; /* safe files whose format does not show that they are complete */
+    unsigned long long files, unsafe, unknown; /* entries with "yes", "no" and "unknown" */
+    bool depends_on_one_disk;                  /* That is the reason for a "no". */
     struct mirror_check mirrors;
     struct vs_json *listed; /* with --json: the entries that are not safe */
     char own[TEXT_BYTES];   /* the verdict on the operand itself; "" for a readable directory */
-    char yes[TEXT_BYTES];   /* the longest verdict on a safe file, so that no caveat is lost */
 };
 
 static bool is_yes(const char *text)
 {
     return strncmp(text, "yes", 3) == 0 && (text[3] == '\0' || text[3] == ':');
+}
+
+static bool is_unknown(const char *text)
+{
+    return strncmp(text, "unknown:", strlen("unknown:")) == 0;
+}
+
+static void count_verdict(struct walk *w, const char *text)
+{
+    if (is_yes(text))
+        w->files++;
+    else if (is_unknown(text))
+        w->unknown++;
+    else
+        w->unsafe++;
+    w->depends_on_one_disk |= strstr(text, SAFE_ONE_DISK_TEXT) != NULL;
 }
 
 /* Write a verdict of "no". `error` is a negative errno, or 0. Returns false. */
@@ -53,17 +69,8 @@ static bool read_verdict(const char *path, const char *attribute, char text[TEXT
     if (r < 0)
         return no(text, "it cannot be checked", r);
     snprintf(text, TEXT_BYTES, "%s", value);
+    safe_refuse_warning(text);
     return is_yes(text);
-}
-
-/* A mount of an earlier version lacks the attribute, and its files are not counted. */
-static void count_unchecked(struct walk *w, const char *path, const char *verdict)
-{
-    VS_AUTO_FREE char *value = NULL;
-
-    if (w->args->original == NULL && is_yes(verdict) &&
-        cli_get_attr(path, "completeness", &value) == 0)
-        w->unchecked += strcmp(value, "unchecked") == 0;
 }
 
 /* ---- comparing one entry with its original ---- */
@@ -193,13 +200,16 @@ static int conclude(struct walk *w, const char *text)
     }
     if (!w->args->json)
         print_verdict(w->args->rest[0], text);
-    vs_json_set_u64(j, "completeness_unchecked", w->unchecked);
-    if (!w->args->json && w->unchecked > 0)
-        printf("  completeness cannot be checked for the format of %llu file%s; use --original\n",
-               w->unchecked, w->unchecked == 1 ? "" : "s");
+    vs_json_set_u64(j, "completeness_unchecked", w->unknown);
+    /* The setting is not offered as a command, because users paste those. */
+    if (!w->args->json && w->depends_on_one_disk)
+        puts("  keep the original; if the nodes are on RAID, see redundant_storage in: "
+             "vstackfs help safe");
     mirror_check_report(&w->mirrors, w->args->json ? j : NULL);
     if (w->args->json && cli_print_json(j) != 0)
         return 1;
+    if (is_unknown(text))
+        return EXIT_UNKNOWN;
     return is_yes(text) ? 0 : 1;
 }
 
@@ -244,13 +254,10 @@ static bool visit(struct walk *w, const char *root, const FTSENT *e)
     if (e->fts_info != FTS_D && !(e->fts_info == FTS_F && is_inbox_marker(e)) &&
         e->fts_info != FTS_SL && e->fts_info != FTS_DEFAULT)
         mirror_check_file(&w->mirrors, copy);
-    count_unchecked(w, copy, text);
-    w->unsafe += !is_safe;
-    w->files += is_yes(text);
+    if (!is_safe || is_yes(text)) /* Directories and links get no "yes" of their own. */
+        count_verdict(w, text);
     if (e->fts_level == 0)
         memcpy(w->own, text, sizeof(text));
-    else if (is_yes(text) && strlen(text) > strlen(w->yes))
-        memcpy(w->yes, text, sizeof(text));
     else if (!is_safe && w->listed != NULL)
         vs_json_add(w->listed, verdict_json(copy, text));
     else if (!is_safe)
@@ -278,19 +285,22 @@ static int walk(struct walk *w, const char *root)
 
 static int conclude_walk(struct walk *w)
 {
-    char text[2 * TEXT_BYTES];
+    char text[TEXT_BYTES];
 
     if (w->own[0] != '\0')
         return conclude(w, w->own);
     if (w->unsafe > 0)
         snprintf(text, sizeof(text), "no: %llu %s not safe", w->unsafe,
                  w->unsafe == 1 ? "entry is" : "entries are");
+    else if (w->unknown > 0)
+        snprintf(text, sizeof(text),
+                 "unknown: %llu of %llu files cannot be checked; use --original", w->unknown,
+                 w->unknown + w->files);
     else if (w->files == 0)
         snprintf(text, sizeof(text), "no: %s has no files; is its disk mounted?",
                  w->args->original != NULL ? "the original" : "it");
     else
-        snprintf(text, sizeof(text), "yes: %llu file%s%s", w->files, w->files == 1 ? "" : "s",
-                 w->yes + strlen("yes"));
+        snprintf(text, sizeof(text), "yes: %llu file%s", w->files, w->files == 1 ? "" : "s");
     return conclude(w, text);
 }
 
@@ -315,7 +325,8 @@ int cli_safe(struct cli_args *a)
         text = cli_read_attr(a->rest[0], "safe");
         if (text == NULL)
             return 1;
-        count_unchecked(&w, a->rest[0], text);
+        safe_refuse_warning(text);
+        count_verdict(&w, text);
         return conclude(&w, text);
     }
     w.listed = a->json && S_ISDIR(st.st_mode) ? vs_json_array() : NULL;

@@ -10,10 +10,9 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
-#include "fs/mount/read/content.h"
+#include "fs/mount/read/completeness.h"
 #include "fs/mount/tree/file_info.h"
 #include "ingest/cut/box_scan_playlist.h"
-#include "ingest/cut/box_scan_whole.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -36,18 +35,6 @@ static struct content *look_content(struct vsfs *fs, struct inode *i, uint64_t w
     if (c == NULL && content_load_wait(fs->meta, i->ino, &c, &attr) < 0)
         return NULL;
     return c;
-}
-
-struct look_reader {
-    struct vsfs *fs;
-    struct content *content;
-};
-
-static int64_t look_read(void *arg, uint64_t offset, void *bytes, size_t len)
-{
-    struct look_reader *l = arg;
-
-    return content_read_wait(l->content, l->fs->reader, offset, bytes, len);
 }
 
 static bool look_may_go_on(struct inbox *b)
@@ -240,25 +227,30 @@ static enum inbox_why look_at_companions(struct vsfs *fs, struct inbox_name at, 
                                                                           : INBOX_FOR_NOTHING;
 }
 
-/* Set ret->whole_bytes and ret->is_init_segment. */
-static void look_at_container(struct look_reader *l, struct inbox_look *ret)
+/* Set ret->why if bytes are missing, ret->whole_bytes and ret->is_init_segment. */
+static void look_at_bytes(struct vsfs *fs, struct content *c, struct inbox_look *ret)
 {
-    uint64_t whole_bytes = box_scan_whole_bytes(l->content->size, look_read, l);
+    const struct completeness found = completeness_check(c, fs->reader);
 
-    ret->is_init_segment =
-        whole_bytes > 0 && box_scan_is_init_segment(l->content->size, look_read, l);
-    ret->whole_bytes = ret->is_init_segment ? 0 : whole_bytes;
+    ret->is_init_segment = found.is_init_segment;
+    if (found.state == COMPLETENESS_UNWRITTEN) {
+        ret->why = INBOX_FOR_HOLES;
+    } else if (found.state == COMPLETENESS_CUT && !found.is_init_segment) {
+        ret->why = INBOX_FOR_BYTES;
+        ret->whole_bytes = found.whole_bytes;
+    }
 }
 
 bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
 {
-    struct look_reader l = { .fs = fs, .content = look_content(fs, i, attr->version) };
+    struct content *c = look_content(fs, i, attr->version);
     struct inbox_look look = { 0 };
 
-    if (l.content != NULL)
-        look_at_container(&l, &look);
-    content_put(l.content);
-    return look.whole_bytes > 0 || has_unwritten_ranges(attr);
+    if (c == NULL)
+        return has_unwritten_ranges(attr);
+    look_at_bytes(fs, c, &look);
+    content_put(c);
+    return look.why != INBOX_FOR_NOTHING;
 }
 
 const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
@@ -268,10 +260,8 @@ const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
     const char *text = NULL;
     struct ns_attr now;
 
-    if (has_unwritten_ranges(attr))
-        text = "parts of it were never written";
-    else if (at.parent != 0 && S_ISREG(attr->mode) && inbox_locate(fs, i, &now) == 1 &&
-             ((now.flags & NS_F_FLUSHED) == 0 || inbox_is_unfinished(fs, i, &now)))
+    if (at.parent != 0 && S_ISREG(attr->mode) && inbox_locate(fs, i, &now) == 1 &&
+        (now.flags & NS_F_FLUSHED) == 0)
         text = "the upload is incomplete";
     inode_put(fs->inodes, i);
     return text;
@@ -280,28 +270,24 @@ const char *inbox_incomplete_text(struct vsfs *fs, const struct ns_attr *attr)
 int inbox_look(struct vsfs *fs, const struct inbox_settle *s, struct inode *i, uint64_t version,
                struct inbox_look *ret)
 {
-    struct look_reader l = { .fs = fs, .content = look_content(fs, i, version) };
+    struct content *c = look_content(fs, i, version);
     const bool is_in_card = inbox_is_in_card(fs->inbox, s->at.dir);
     bool may_share_stem;
     int r = 0;
 
     *ret = (struct inbox_look){ .version = version };
-    if (l.content == NULL)
+    if (c == NULL)
         return 0;
-    ret->version = l.content->version;
-    look_at_container(&l, ret);
-    if (ret->whole_bytes > 0)
-        ret->why = INBOX_FOR_BYTES;
-    else if (l.content->kind == NS_CONTENT_CHUNKS && l.content->head.hole_count > 0)
-        ret->why = INBOX_FOR_HOLES;
-    else if (l.content->size > 0 && !is_in_card)
-        ret->why = look_at_companions(fs, s->at, l.content, ret->is_init_segment);
+    ret->version = c->version;
+    look_at_bytes(fs, c, ret);
+    if (ret->why == INBOX_FOR_NOTHING && c->size > 0 && !is_in_card)
+        ret->why = look_at_companions(fs, s->at, c, ret->is_init_segment);
     if (ret->why == INBOX_FOR_NOTHING || s->due_version == ret->version || s->at_once)
-        r = inbox_look_at_target(fs, s, l.content, ret);
+        r = inbox_look_at_target(fs, s, c, ret);
     /* A sidecar file is asked about as well, because its stem may need a number for it. */
-    may_share_stem = !is_in_card && ret->part == 0 && l.content->size > 0;
+    may_share_stem = !is_in_card && ret->part == 0 && c->size > 0;
     if (may_share_stem && inbox_stem_waits(fs, s->at) && ret->why == INBOX_FOR_NOTHING)
         ret->why = INBOX_FOR_STEM;
-    content_put(l.content);
+    content_put(c);
     return r;
 }

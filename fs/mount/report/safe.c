@@ -7,11 +7,11 @@
 #include "fs/mount/inbox/rules.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/jobs/meta_copy.h"
-#include "fs/mount/read/content.h"
+#include "fs/mount/read/completeness.h"
 #include "fs/mount/write/partial.h"
-#include "ingest/cut/box_scan_whole.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/tolerance.h"
+#include "meta/tiering/redundancy_config.h"
 #include "sched/fetch/fetch.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,78 +19,46 @@
 #include <sys/stat.h>
 
 #define VIDEO_BYTES_MIN 12 /* no container has a shorter header */
-#define TS_SYNC         0x47
-#define TS_PACKET_BYTES 188
-#define TS_SYNCS        5 /* packets that identify a transport stream */
 
 /* A directory needs one count of the chunks per second, not one per file. */
 #define COUNT_AGE_NS_MAX VS_NS_PER_S
 
 /* ---- signs of an interrupted copy ---- */
 
-struct source {
-    struct vsfs *fs;
-    struct content *content;
-    bool has_failed;
-};
-
-static int64_t source_read(void *arg, uint64_t offset, void *bytes, size_t len)
+static enum completeness_state check_content(struct vsfs *fs, uint64_t ino)
 {
-    struct source *s = arg;
-    int64_t n = content_read_wait(s->content, s->fs->reader, offset, bytes, len);
-
-    s->has_failed |= n < 0;
-    return n;
-}
-
-/* MPEG-TS does not store its length, but consists of whole packets. M2TS puts 4 bytes before each.
- */
-static bool ends_inside_packet(struct source *s)
-{
-    uint8_t start[TS_SYNCS * (TS_PACKET_BYTES + 4)];
-
-    if (source_read(s, 0, start, sizeof(start)) != (int64_t)sizeof(start))
-        return false;
-    for (unsigned prefix = 0; prefix <= 4; prefix += 4) {
-        const unsigned packet = TS_PACKET_BYTES + prefix;
-        unsigned syncs = 0;
-
-        while (syncs < TS_SYNCS && start[syncs * packet + prefix] == TS_SYNC)
-            syncs++;
-        if (syncs == TS_SYNCS)
-            return s->content->size % packet != 0;
-    }
-    return false;
-}
-
-static const char *content_fault(struct vsfs *fs, uint64_t ino)
-{
-    struct source s = { .fs = fs };
+    enum completeness_state state;
+    struct content *c;
     struct ns_attr attr;
-    bool is_cut = false;
 
-    if (content_load_wait(fs->meta, ino, &s.content, &attr) < 0)
-        s.has_failed = true;
-    else if (s.content->size > 0)
-        is_cut =
-            box_scan_whole_bytes(s.content->size, source_read, &s) > 0 || ends_inside_packet(&s);
-    content_put(s.content);
-    return s.has_failed ? "it cannot be read"
-           : is_cut     ? "the video is cut off: it is shorter than its container requires"
-                        : NULL;
+    if (content_load_wait(fs->meta, ino, &c, &attr) < 0)
+        return COMPLETENESS_UNREADABLE;
+    state = completeness_check(c, fs->reader).state;
+    content_put(c);
+    return state;
+}
+
+static const char *content_fault(enum completeness_state state)
+{
+    switch (state) {
+    case COMPLETENESS_CUT:
+        return "it is cut off: it is shorter than its format requires";
+    case COMPLETENESS_UNWRITTEN:
+        return "parts of it were never written; if the original is sparse, use --original";
+    case COMPLETENESS_UNREADABLE:
+        return "it cannot be read";
+    case COMPLETENESS_UNKNOWN:
+    case COMPLETENESS_PROVEN:
+        break;
+    }
+    return NULL;
 }
 
 bool safe_checks_completeness(struct vsfs *fs, uint64_t ino)
 {
-    struct source s = { .fs = fs };
-    struct ns_attr attr;
-    bool has_length;
+    const enum completeness_state state = check_content(fs, ino);
 
-    if (content_load_wait(fs->meta, ino, &s.content, &attr) < 0)
-        return false;
-    has_length = box_scan_has_length(s.content->size, source_read, &s);
-    content_put(s.content);
-    return has_length && !s.has_failed;
+    return state != COMPLETENESS_UNKNOWN && state != COMPLETENESS_UNREADABLE;
 }
 
 static const char *name_fault(struct vsfs *fs, const struct ns_attr *attr)
@@ -106,13 +74,13 @@ static const char *name_fault(struct vsfs *fs, const struct ns_attr *attr)
                : NULL;
 }
 
-static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
+/* Return what shows, apart from its content, that the file is not finished; or NULL. */
+static const char *writer_fault(struct vsfs *fs, const struct file_info *i)
 {
     const char *text = inbox_incomplete_text(fs, &i->attr);
     int r;
 
     text = text != NULL ? text : name_fault(fs, &i->attr);
-    text = text != NULL ? text : content_fault(fs, i->attr.ino);
     if (text != NULL)
         return text;
     r = partial_is_marked(fs, i->attr.ino);
@@ -121,21 +89,28 @@ static const char *incomplete_text(struct vsfs *fs, const struct file_info *i)
 
 /* ---- verdicts ---- */
 
+static bool library_survives_disk(struct vsfs *fs, enum census_mode mode)
+{
+    struct census_report count = { 0 };
+    const bool is_counted =
+        census_keeper_get(fs->census, mode, &count) == 0 && count.result == CENSUS_COUNTED;
+
+    census_report_close(&count);
+    return is_counted && !count.census.tolerates.depends_on_one_disk;
+}
+
 /* Once the data directory is lost, a file is only as safe as the metadata snapshot and log, which
  * have its name, its list of chunks, or all of a small file. Their chunks are not counted by
  * themselves, so the tolerance of the whole library stands for theirs. */
 static bool snapshot_may_depend_on_one_disk(struct vsfs *fs)
 {
     struct census_report count = { 0 };
-    bool is_counted;
 
-    is_counted = census_keeper_last(fs->census, &count) && count.age_ns < COUNT_AGE_NS_MAX;
-    if (!is_counted) {
-        is_counted = census_keeper_get(fs->census, CENSUS_NO_WAIT, &count) == 0 &&
-                     count.result == CENSUS_COUNTED;
-        census_report_close(&count);
-    }
-    return !is_counted || count.census.tolerates.depends_on_one_disk;
+    if (census_keeper_last(fs->census, &count) && count.age_ns < COUNT_AGE_NS_MAX &&
+        !count.census.tolerates.depends_on_one_disk)
+        return false;
+    /* A count that is in doubt assumes the worst, so a survey is worth waiting for. */
+    return !library_survives_disk(fs, CENSUS_NO_WAIT) && !library_survives_disk(fs, CENSUS_RECENT);
 }
 
 /* Whether the loss of one disk can lose a chunk of the file. A bucket has its own redundancy. */
@@ -150,6 +125,28 @@ static bool depends_on_one_disk(struct vsfs *fs, const struct file_info *i)
         if (i->places[n].state == PLACE_LIVE)
             tolerance_map_add(map, &i->places[n], UINT64_MAX);
     return map->has_chunks && map->worst.depends_on_one_disk;
+}
+
+static bool has_redundant_storage(struct vsfs *fs)
+{
+    struct redundancy_rules rules;
+
+    return redundancy_config_read(fs->meta, &rules) == 0 && rules.redundant_storage;
+}
+
+/* Return the verdict on a file that has all its fragments. */
+static const char *tolerance_verdict(struct vsfs *fs, const struct file_info *i)
+{
+    const char *warning = NULL;
+
+    if (fs->single_device)
+        warning = "yes: " SAFE_ONE_DISK_TEXT "all nodes are on one disk, which survives "
+                  "corruption, not the loss of that disk";
+    else if (depends_on_one_disk(fs, i))
+        warning = SAFE_SHARED_DISK_TEXT;
+    else if (snapshot_may_depend_on_one_disk(fs))
+        warning = "yes: " SAFE_ONE_DISK_TEXT "the library may not survive a failed disk";
+    return warning == NULL || has_redundant_storage(fs) ? "yes" : warning;
 }
 
 /* The bytes of a small file reach the nodes only with the metadata log. A mount that may not write
@@ -173,27 +170,36 @@ void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT
     else if (is_only_in_metadata(fs, i))
         snprintf(ret, SAFE_TEXT_BYTES,
                  "no: it is in the metadata, whose latest changes are not on the nodes");
-    else if (fs->single_device)
-        snprintf(ret, SAFE_TEXT_BYTES,
-                 "yes: all of it is stored; but all nodes are on one disk, "
-                 "which survives corruption, not the loss of that disk");
-    else if (depends_on_one_disk(fs, i))
-        snprintf(ret, SAFE_TEXT_BYTES, SAFE_SHARED_DISK_TEXT);
-    else if (snapshot_may_depend_on_one_disk(fs))
-        snprintf(ret, SAFE_TEXT_BYTES,
-                 "yes: all of it is stored; but the library may not survive a failed disk");
     else
-        snprintf(ret, SAFE_TEXT_BYTES, "yes");
+        snprintf(ret, SAFE_TEXT_BYTES, "%s", tolerance_verdict(fs, i));
+}
+
+void safe_refuse_warning(char *text)
+{
+    if (strncmp(text, "yes:", strlen("yes:")) != 0)
+        return;
+    memcpy(text + 1, "no", strlen("no"));
+    memmove(text, text + 1, strlen(text));
 }
 
 void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES])
 {
-    const char *incomplete = i->uploading || i->lost > 0 ? NULL : incomplete_text(fs, i);
+    enum completeness_state state = COMPLETENESS_UNKNOWN;
+    const char *fault = NULL;
 
-    if (incomplete != NULL)
-        snprintf(ret, SAFE_TEXT_BYTES, "no: %s", incomplete);
-    else
-        safe_durable(fs, i, ret);
+    if (!i->uploading && i->lost == 0) {
+        state = check_content(fs, i->attr.ino);
+        fault = content_fault(state);
+        fault = fault != NULL ? fault : writer_fault(fs, i);
+    }
+    if (fault != NULL) {
+        snprintf(ret, SAFE_TEXT_BYTES, "no: %s", fault);
+        return;
+    }
+    safe_durable(fs, i, ret);
+    safe_refuse_warning(ret);
+    if (strcmp(ret, "yes") == 0 && state != COMPLETENESS_PROVEN)
+        snprintf(ret, SAFE_TEXT_BYTES, SAFE_UNKNOWN_TEXT);
 }
 
 /* ---- digests ---- */

@@ -1,5 +1,6 @@
 /* safe: the evidence that the original of a file can be deleted, as the texts of extended
- * attributes (fs/mount/report/xattrs.h). A verdict is "yes", or "yes: " or "no: " and the reason.
+ * attributes (fs/mount/report/xattrs.h). A verdict is "yes", or "no: " or "unknown: " and the
+ * reason. Only a plain "yes" permits a deletion.
  *
  * Failure: a file that cannot be examined gets "no".
  *
@@ -9,14 +10,20 @@
 
 #include "fs/mount/tree/file_info.h"
 
-#define SAFE_TEXT_BYTES  160
-#define SAFE_RANGE_BYTES (UINT64_C(16) << 20) /* part of the interface: OPERATIONS.md */
+#define SAFE_TEXT_BYTES    160
+#define SAFE_RANGE_BYTES   (UINT64_C(16) << 20) /* part of the interface: OPERATIONS.md */
+/* begins each reason that says that the loss of one disk could lose the file */
+#define SAFE_ONE_DISK_TEXT "all of it is stored; but "
 #define SAFE_SHARED_DISK_TEXT                                                                      \
-    "yes: all of it is stored; but several nodes share a disk, whose loss would lose it"
+    "yes: " SAFE_ONE_DISK_TEXT "several nodes share a disk, whose loss would lose it"
+#define SAFE_UNKNOWN_TEXT "unknown: its format does not show whether it is complete; use --original"
 
-/* Whether all bytes of the file have their full redundancy. `i` needs FILE_INFO_READ. */
+/* Whether all bytes of the file have their full redundancy. If the loss of one disk could still
+ * lose the file, it is "yes: " and a warning. `i` needs FILE_INFO_READ. */
 void safe_durable(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
-/* The same, but also "no" if the file shows signs of an interrupted copy. */
+/* Turn such a warning into a "no". Any other verdict stays. */
+void safe_refuse_warning(char *text);
+/* Whether the original can be deleted: the file is durable without a warning, and complete. */
 void safe_verdict(struct vsfs *fs, const struct file_info *i, char ret[SAFE_TEXT_BYTES]);
 /* Whether the format of the file lets safe_verdict() notice that its end is missing. */
 bool safe_checks_completeness(struct vsfs *fs, uint64_t ino);

@@ -52,6 +52,7 @@ await "$PATIENCE_S" status_is 'has("brake") | tostring' false
 
 await "$PATIENCE_S" status_is .state ok
 typed docs/operations/OPERATIONS.md "## Check the library"
+typed docs/operations/OPERATIONS.md "### Nodes on RAID" # These five directories share a disk.
 typed docs/operations/OPERATIONS.md "## Delete an original"
 typed docs/operations/OPERATIONS.md "## Estimate costs"
 typed docs/operations/OPERATIONS.md "## Add a disk"

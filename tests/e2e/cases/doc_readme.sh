@@ -32,6 +32,7 @@ typed docs/guide/PLANNING.md plan
 for section in "### Without installing" "### On one disk" "## Store and play a video"; do
     typed docs/guide/BY_HAND.md "$section"
 done
+redundant_storage # The quick start has five disks.
 typed docs/guide/QUICKSTART.md "## Inspect the library"
 typed docs/guide/BY_HAND.md "## Unmount"
 refute is_mounted

@@ -69,7 +69,7 @@ echo '*' >"$MNT/inbox/.plexignore"
 published "$MNT/Friends/.nomedia"
 "$ROOT/tests/e2e/pieces.py" "$WORK/video" "$MNT/inbox/disc.iso" --share 0 50
 await "$PATIENCE_S" waits_for disc.iso "never written"
-refute vs safe "$MNT/inbox/disc.iso"
+refute vs safe "$MNT/inbox/disc.iso" | finds 'never written'
 vs_remount
 "$ROOT/tests/e2e/pieces.py" "$WORK/video" "$MNT/inbox/disc.iso" --share 50 100
 published "$MNT/disc.iso"

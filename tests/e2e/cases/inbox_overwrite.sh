@@ -70,7 +70,7 @@ os.write(fd, data[:len(data) // 2])
 os.close(fd)' "$clip" "$MNT/inbox/$1"
     await "$PATIENCE_S" waits_for_holes "$1"
     absent "$MNT/$1"
-    refute vs safe "$MNT/inbox/$1"
+    refute vs safe "$MNT/inbox/$1" | finds 'never written'
 }
 waits_for_holes() { vs inbox ls --mount "$MNT" | grep -F "$1" | finds "never written"; }
 half_copy cp.mkv
@@ -85,7 +85,7 @@ for name in cp rsync inplace; do
 done
 half_copy forced.mkv
 vs inbox publish forced.mkv --mount "$MNT"
-refute vs safe "$MNT/forced.mkv"
+refute vs safe "$MNT/forced.mkv" | finds 'never written'
 
 # Three cards use the same names, and the first has no subtitles. A marker arrives with its folder.
 for card in 1 2 3; do

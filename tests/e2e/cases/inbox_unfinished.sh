@@ -14,7 +14,8 @@ tree_has() { # names in the root that begin with $1
 }
 
 vs_mount -o alias=3600 # rsync continues a published half by its alias
-says_nothing=" ts mpg flv ogv "
+redundant_storage
+has_no_end=" ts mpg " # Only a cut inside a packet shows.
 n=0
 ffmpeg -nostdin -v error -f lavfi -i testsrc2=s=320x180:r=25:d=1 -c:v mpeg2video -q:v 2 "$WORK/clip.mxf"
 for container in "${CONTAINERS[@]}" mxf; do
@@ -24,21 +25,27 @@ for container in "${CONTAINERS[@]}" mxf; do
     # As real muxers and cameras leave them, whole films are never held back.
     cp "$film" "$MNT/inbox/$container-whole.$ext"
     await 20 same "$film" "$MNT/$container-whole.$ext"
-    equal "unchecked files of $container" "$(vs safe --json "$MNT/$container-whole.$ext" | jq .completeness_unchecked)" \
-        "$([[ $says_nothing == *" $container "* ]] && echo 1 || echo 0)"
+    equal "unchecked files of $container" "$(reported vs safe --json "$MNT/$container-whole.$ext" | jq .completeness_unchecked)" \
+        "$([[ $has_no_end == *" $container "* ]] && echo 1 || echo 0)"
     { cat "$film"; head -c 4321 /dev/zero; echo "a trailer of the camera's own"; } >"$WORK/trailing.$ext"
     cp "$WORK/trailing.$ext" "$MNT/inbox/$container-trailing.$ext"
     await 20 same "$WORK/trailing.$ext" "$MNT/$container-trailing.$ext"
 
     for percent in 10 50 99; do
         name=$container-$percent.$ext
-        head -c $((bytes * percent / 100)) "$film" >"$MNT/inbox/$name"
-        if [[ $says_nothing == *" $container "* ]]; then
+        cut=$((bytes * percent / 100))
+        case $container-$percent in
+        ts-50) cut=$((cut / 188 * 188)) ;;
+        mpg-50) cut=$((cut / 2048 * 2048)) ;;
+        ts-* | mpg-*) cut=$(((cut - 2048) / 2048 * 2048 + 1001)) ;;
+        esac
+        head -c $cut "$film" >"$MNT/inbox/$name"
+        if [[ $has_no_end == *" $container "* && $percent = 50 ]]; then
             await 20 exists "$MNT/$name"
         else
             await 20 waits_unfinished "$name"
             absent "$MNT/$name"
-            at_least "what it says must be there" "$(in_ls "$name" .whole_size)" $((bytes * percent / 100 + 1))
+            at_least "what it says must be there" "$(in_ls "$name" .whole_size)" $((cut + 1))
         fi
         # It is taken up again: as rsync and wget do it where the half is, else from the beginning.
         if [ $((n % 2)) -eq 0 ]; then

@@ -28,7 +28,7 @@ for bytes in $((2 * MIB)) $((2 * INLINE)); do
     while dd if="$WORK/video" of="$MNT/$((++count))" bs="$bytes" count=1 conv=fsync 2>/dev/null; do :; done
 done
 for n in 1 2 3; do store_photos "first$n-"; done
-vs safe "$MNT/first3-20.jpg" | finds ': yes'
+vs safe "$MNT/first3-20.jpg" --original "$WORK/photo" | finds ': yes'
 lose_system_disk
 same "$WORK/photo" "$MNT/first3-20.jpg"
 
@@ -43,6 +43,6 @@ exists "$WORK/card/moved.jpg"
 await $((30 + PATIENCE_S)) has_problem log_stalled
 free_disks() { for disk in "${DISKS[@]}"; do rm "$disk"/{filler,other}; done; }
 cured_by log_stalled free_disks
-vs safe "$MNT/second20.jpg" | finds ': yes'
+vs safe "$MNT/second20.jpg" --original "$WORK/photo" | finds ': yes'
 lose_system_disk
 same "$WORK/photo" "$MNT/second20.jpg"

@@ -20,7 +20,7 @@ is_equal() {
     diff <(listing "$MNT") <(listing "$dest")
 }
 in_copy() {
-    vs safe --json "$1" | jq -r '.mirrors[0].in_copy'
+    { vs safe --json "$1" || [ $? -eq 1 ]; } | jq -r '.mirrors[0].in_copy'
 }
 
 printf '#!/bin/sh\ncat >>"%s"\n' "$WORK/alerts" >"$WORK/command"
@@ -63,7 +63,7 @@ equal "bytes read from the nodes" "$(vs_status .reads.bytes_from_stores)" 0
 is_equal
 refute getfattr -n user.note "$usb/b"
 equal "a file is in the copy" "$(in_copy "$MNT/large/file")" yes
-vs safe "$MNT/series" | finds -xF "  in the mirror $usb: yes"
+refute vs safe "$MNT/series" | finds -xF "  in the mirror $usb: yes"
 
 mv "$MNT/large" "$MNT/huge"
 equal "a renamed file is in the copy" "$(in_copy "$MNT/huge/file")" no

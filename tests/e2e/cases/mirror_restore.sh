@@ -125,7 +125,7 @@ MNT=$offsite DATA=$offsite.data vs_mount
 echo ours >"$home/taxes" && echo theirs >"$offsite/taxes"
 mirror 1 '[.copied, (.damaged | length)]' '[1,1]' --verify "$home" "$offsite"
 reported vs status "$home" | finds -F "ago, to $offsite; damaged"
-equal "safe" "$(vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
+equal "safe" "$(refute vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
 rm "$home/taxes"
 MNT=$home cured_at_once mirror_damaged mirror
 cmp "$home/video" "$offsite/video"

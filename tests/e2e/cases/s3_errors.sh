@@ -46,12 +46,12 @@ cp "$WORK/video" "$MNT/locked"
 status_is .state ok
 
 s3_faults '{"archived":true}'
-refute vs safe "$MNT/video" >"$WORK/out"
+refute reported vs safe "$MNT/video" >"$WORK/out"
 finds "cannot be read" "$WORK/out"
 await "$PATIENCE_S" is_degraded_by InvalidObjectState
 reported vs fsck "$MNT/video" | finds "cannot be read until"
 recovers
-vs safe "$MNT/video"
+vs safe "$MNT/video" --original "$WORK/video"
 
 s3_faults '{"empty_pages":2}'
 vs fsck "$MNT/video"

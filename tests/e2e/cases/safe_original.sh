@@ -2,10 +2,11 @@
 # vstackfs safe says yes only for complete copies: of a file or a directory, with or without the original.
 . "$(dirname "$0")/../lib.sh"
 
-says() { # yes|no PATTERN ARGUMENT...
+declare -A CODES=([yes]=0 [no]=1 [unknown]=3)
+says() { # yes|no|unknown PATTERN ARGUMENT...
     local code=0
     vs safe "${@:3}" >"$WORK/verdict" || code=$?
-    equal "exit code of safe ${*:3}: $(cat "$WORK/verdict")" $code "$([ "$1" = yes ] && echo 0 || echo 1)"
+    equal "exit code of safe ${*:3}: $(cat "$WORK/verdict")" $code "${CODES[$1]}"
     finds -- "$2" <"$WORK/verdict" || fail "safe ${*:3} said: $(cat "$WORK/verdict")"
 }
 is_committed() { # NAME SIZE
@@ -22,17 +23,22 @@ ln -s DCIM/a.mkv "$CARD/link"
 head -c 16 /dev/urandom | base64 >"$WORK/key"
 chmod 600 "$WORK/key"
 vs_mount -o commit=1 --encrypt --key-file "$WORK/key" --cache-dir "$WORK/cache"
+redundant_storage
 
 # ---- complete copies ----
 cp -a "$CARD" "$MNT/card"
-says yes 'card: yes: 5 files' "$MNT/card"
-says yes 'yes: 5 files' "$MNT"
+says unknown 'card: unknown: 3 of 5 files' "$MNT/card"
+says unknown 'unknown: 3 of 5 files' "$MNT"
+mkdir "$MNT/videos"
+cp "$CARD/DCIM/a.mkv" "$MNT/videos"
+says yes 'videos: yes: 1 file$' "$MNT/videos"
 says yes 'card/: yes: 4 files' "$MNT/card/" --original "$CARD/"
 says yes 'a.mkv: yes' "$MNT/card/DCIM/a.mkv" --original "$CARD/DCIM/a.mkv"
 
 # ---- formats without a length ----
-says yes 'completeness cannot be checked for the format of 1 file;' "$MNT/card/DCIM/b.ts"
-says yes '"completeness_unchecked":\s*1' "$MNT/card/DCIM" --json
+says unknown 'unknown: .*use --original' "$MNT/card/DCIM/b.ts"
+says unknown '"completeness_unchecked":\s*1' "$MNT/card/DCIM" --json
+equal "the report" "$(jq -c '[.safe, .files, (.unsafe[].file | sub(".*/"; ""))]' "$WORK/verdict")" '[false,1,"b.ts"]'
 says yes '"completeness_unchecked":\s*0' "$MNT/card/DCIM" --json --original "$CARD/DCIM"
 
 # ---- what is no evidence ----
@@ -64,8 +70,8 @@ for name in a.mkv b.ts; do
     says no 'bytes, and the original' "$MNT/cut/$name" --original "$CARD/DCIM/$name"
     says yes ': yes' "$MNT/cut/$name" --original "$WORK/$name" # The original is no better.
 done
-vs inbox publish a.mkv --mount "$MNT"
 for name in a.mkv b.ts; do
+    vs inbox publish $name --mount "$MNT"
     published "$MNT/$name"
     says no 'cut off' "$MNT/$name"
 done
@@ -87,15 +93,15 @@ for size in 100000 200000; do # The second checkpoint shows that the first one h
 done
 exec 6>&-
 wait "${writers[1]}"
-says yes ': yes' "$MNT/finished"
+says unknown ': unknown' "$MNT/finished"
 vs_kill9
 exec 5>&-
 wait "${writers[0]}" || :
 vs_mount --key-file "$WORK/key" --cache-dir "$WORK/cache"
 says no 'its writer has not finished it' "$MNT/crashed"
-says yes ': yes' "$MNT/finished"
+says unknown ': unknown' "$MNT/finished"
 echo rest >>"$MNT/crashed"
-says yes ': yes' "$MNT/crashed"
+says unknown ': unknown' "$MNT/crashed"
 
 # ---- the content comes from the nodes, although the caches have it ----
 same "$CARD/large.bin" "$MNT/card/large.bin"

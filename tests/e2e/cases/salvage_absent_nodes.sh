@@ -22,7 +22,8 @@ salvage_without() {
 survives_without() {
     local file
     await "$PATIENCE_S" status_is '[.chunks_lost, .chunks_degraded] | add' 0
-    vs safe "$MNT/videos" >/dev/null
+    redundant_storage
+    reported vs safe "$MNT/videos" >/dev/null
     vs_umount
     leave "$@"
     vs_mount
@@ -52,7 +53,7 @@ survives_without n1 n2
 # A second salvage; they return while the library is mounted, after the hold was released.
 salvage_without n1 n3
 vs_mount
-refute vs safe "$MNT/videos" >/dev/null
+refute reported vs safe "$MNT/videos" >/dev/null
 vs gc --yes --mount "$MNT" >/dev/null
 come_back
 survives_without n4 n5

@@ -38,7 +38,7 @@ vs_umount
 for n in 1 2 3 4 5; do small_disk "$D/$n" 200M; done
 new_library 'the loss of any 2 of 5 disks' "$D"/{1..5}/a
 tolerates 2/5 0/1
-equal "verdict" "$(vs safe --json "$MNT/video" | jq -r .text)" yes
+equal "verdict" "$(vs safe --json "$MNT/video" --original "$WORK/video" | jq -r .text)" yes
 reported vs status --mount "$MNT" | finds 'survives  the loss of any 2 of 5 disks'
 rm -r "$D/5/a"
 tolerates 1/4 0/1
@@ -78,8 +78,9 @@ vs_mount --disk "$D/2/t" --disk "$D/3/t"
 tolerates 0/3 0/1
 cp "$WORK/video" "$WORK/originals/moved"
 echo small | tee "$MNT/"{a,z} >/dev/null # stored in the metadata
-for path in "$MNT/video" "$MNT"; do vs safe "$path" | finds 'yes: .*nodes share a disk'; done
-vs safe "$MNT/a" | finds 'yes: .*may not survive a failed disk'
+for path in "$MNT/video" "$MNT"; do refute vs safe "$path" | finds 'no: .*nodes share a disk'; done
+refute vs safe "$MNT/video" --original "$WORK/video" | finds 'no: .*nodes share a disk'
+refute vs safe "$MNT/a" | finds 'no: .*may not survive a failed disk'
 for option in --dry-run --json; do
     vs_refused 'would not survive the loss of a disk' import --move $option "$WORK/originals" "$MNT"
 done
@@ -93,7 +94,7 @@ vs_umount
 s3_start
 new_library 'not the loss of this one disk' "$D"/btrfs/3/{1..5}
 vs node add "s3://films/$PREFIX" --endpoint "$ENDPOINT" --credentials "$KEYS" --mount "$MNT"
-vs safe "$MNT/video" | finds 'yes: .*nodes share a disk'
+refute vs safe "$MNT/video" | finds 'no: .*nodes share a disk'
 await "$PATIENCE_S" advice_matches 'several nodes share a disk'
 cp "$WORK/video" "$WORK/originals/moved"
 vs_refused 'would not survive the loss of a disk' import --move "$WORK/originals" "$MNT"

@@ -31,6 +31,6 @@ expect_joint_spin_up stop_during_request
 sleep 6 # longer than the limits of a stop with disks that are awake
 rm "$DISKS"/*.hung
 wait $!
-equal "response to the request" "$(<"$CASE_DIR/verdict")" yes
+equal "response to the request" "$(cut -d: -f1 "$CASE_DIR/verdict")" unknown # The video is random bytes.
 await "$PATIENCE_S" process_gone "$pid"
 tail -n 3 "$DATA"/*.log | finds ': stopped' || fail "no clean stop: $(tail -n 3 "$DATA"/*.log)"

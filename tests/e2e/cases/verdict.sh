@@ -152,7 +152,7 @@ inject_archived_objects() {
     s3_faults '{"archived":true}'
     await "$PATIENCE_S" read_fails
 }
-read_fails() { refute vs safe "$MNT/video" && status_is .cause node_error; }
+read_fails() { refute reported vs safe "$MNT/video" && status_is .cause node_error; }
 recover_archived_objects() { s3_faults '{}'; }
 inject_archived_cluster_objects() { inject_archived_objects; }
 recover_archived_cluster_objects() { s3_faults '{}'; }

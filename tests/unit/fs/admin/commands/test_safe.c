@@ -28,8 +28,6 @@ static void only_a_clear_yes_is_success(void **state)
 
     assert_int_equal(RUN(r, "safe", film(r, "yes")), 0);
     assert_non_null(strstr(r->out, "film.mkv: yes\n"));
-    assert_int_equal(RUN(r, "safe", film(r, "yes: all on one disk")), 0);
-    assert_non_null(strstr(r->out, "film.mkv: yes: all on one disk\n"));
 }
 
 /* A no is an answer, on stdout, and not an error of the command. */
@@ -57,17 +55,26 @@ static void everything_else_is_no(void **state)
     }
 }
 
+static void a_warning_is_no_and_unknown_has_its_own_code(void **state)
+{
+    struct cli_rig *r = *state;
+
+    assert_int_equal(asked(r, "yes: all on one disk"), 1);
+    assert_non_null(strstr(r->out, "film.mkv: no: all on one disk\n"));
+    assert_int_equal(asked(r, "unknown: use --original"), 3);
+}
+
 static void json_says_the_same(void **state)
 {
     struct cli_rig *r = *state;
     struct vs_json *j;
     bool safe = true;
 
-    assert_int_equal(RUN(r, "safe", "--json", film(r, "yes: so")), 0);
+    assert_int_equal(RUN(r, "safe", "--json", film(r, "yes")), 0);
     assert_int_equal(vs_json_parse(r->out, strlen(r->out), &j), 0);
     assert_int_equal(vs_json_get_bool(j, "safe", &safe), 0);
     assert_true(safe);
-    assert_string_equal(vs_json_get_text(j, "text"), "yes: so");
+    assert_string_equal(vs_json_get_text(j, "text"), "yes");
     vs_json_free(j);
 }
 
@@ -89,6 +96,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLI_TEST(only_a_clear_yes_is_success),
         CLI_TEST(everything_else_is_no),
+        CLI_TEST(a_warning_is_no_and_unknown_has_its_own_code),
         CLI_TEST(json_says_the_same),
         CLI_TEST(what_is_no_film_of_ours_is_an_error),
     };

@@ -143,10 +143,10 @@ static void safe_is_a_clear_yes_or_a_reason(void **state)
     uint64_t ino = stored(r, "film", 5u << 20), small = stored(r, "poster", 1000);
     struct inode *i;
 
-    assert_string_equal(get(r, ino, "safe"), "yes");
-    assert_string_equal(get(r, small, "safe"), "yes");
+    assert_memory_equal(get(r, ino, "safe"), "unknown: ", 9);
+    assert_string_equal(get(r, small, "durable"), "yes");
     r->fs.single_device = true;
-    assert_memory_equal(get(r, ino, "safe"), "yes: ", 5);
+    assert_memory_equal(get(r, ino, "safe"), "no: ", 4);
     assert_non_null(strstr(get(r, ino, "safe"), "not the loss of that disk"));
     r->fs.single_device = false;
     rig_stores_down(r, 1, true);
@@ -158,7 +158,7 @@ static void safe_is_a_clear_yes_or_a_reason(void **state)
     rig_write_all(r, i, 0, r->other, 10);
     assert_string_equal(get(r, ino, "safe"), "no: written data is not stored yet");
     assert_int_equal(rig_release(r, i), 0);
-    assert_string_equal(get(r, ino, "safe"), "yes");
+    assert_string_equal(get(r, ino, "durable"), "yes");
     assert_string_equal(get(r, NS_INO_ROOT, "safe"), "-ENODATA");
 }
 
