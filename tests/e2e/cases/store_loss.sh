@@ -6,7 +6,7 @@
 make_bytes "$WORK/noise.bin" $((3 * CHUNK + 4321))
 make_bytes "$WORK/just.bin" $((INLINE + 1))
 echo small >"$WORK/small.txt"
-head -c $((3 * CHUNK)) "$(make_video ts)" >"$WORK/film.ts" # three chunks, cut at keyframes
+head -c $((3 * CHUNK / 188 * 188)) "$(make_video ts)" >"$WORK/film.ts" # three chunks, cut at keyframes
 cp "$(make_video mp4last small)" "$WORK/last.mp4"
 vs_mount
 cp "$WORK"/* "$MNT/inbox/"
