@@ -184,22 +184,26 @@ static void print_text(const struct command *m, bool is_complete)
                        "command continues");
 }
 
-/* Before a move deletes originals. One disk is a choice; several that tolerate no loss are usually
- * a mistake, such as disks that were added to a trial library. The status describes only the
- * existing chunks, so each copy is checked, too. Returns the exit code. */
+static bool has_redundant_storage(const char *mount)
+{
+    CLI_AUTO_JSON struct vs_json *request = cli_request("redundancy-config", NULL), *answer = NULL;
+
+    return cli_command_ask(mount, request, &answer) == 0 &&
+           strcmp(cli_text(vs_json_get(answer, "config"), "redundant_storage"), "yes") == 0;
+}
+
+/* Before a move deletes originals. The status describes only the existing chunks, so each copy is
+ * checked, too. Returns the exit code. */
 static int check_tolerance(struct command *m)
 {
     const struct tolerance t = tolerance_read(vs_json_get(m->copy.library.status, "tolerates"));
 
-    m->copy.must_survive_disk = t.of_disks > 1 && !m->args->force;
-    if (!t.depends_on_one_disk)
+    m->copy.must_survive_disk = !m->args->force;
+    if (!t.depends_on_one_disk || m->args->force || has_redundant_storage(m->copy.library.mount))
         return 0;
-    if (t.of_disks == 1)
-        (void)cli_fail("warning: all nodes are on one disk; the files will not survive its loss");
-    else if (!m->args->force)
-        return cli_fail("the files would not survive the loss of a disk; nothing was moved. "
-                        "vstackfs status shows why; --force moves them anyway");
-    return 0;
+    return cli_fail("the files would not survive the loss of a disk; nothing was moved. vstackfs "
+                    "status shows why; --force moves them anyway. If the nodes are on RAID, see "
+                    "redundant_storage in: vstackfs help safe");
 }
 
 /* Returns the exit code. */
