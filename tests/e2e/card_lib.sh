@@ -8,6 +8,7 @@ card_round_trip() {
     touch -d '2021-07-08 09:10:12' "$1/$name"/*
     cp -a "$1/DCIM" "$3/"
 
+    "$VSTACKFS" redundancy config redundant_storage=yes --mount "$2" >/dev/null
     "$VSTACKFS" import --move "$1" "$2/Holiday"
     diff -r "$3/DCIM" "$2/Holiday/DCIM"
     [ "$(stat -c '%Y %a' "$2/Holiday/$name"/*)" = "$(stat -c '%Y %a' "$3/$name"/*)" ]

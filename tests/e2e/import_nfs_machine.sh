@@ -33,6 +33,7 @@ grep 'NFSv4 ACL, which names users or groups' /run/said
 
 echo "a move from a server that grants no delegation, here because it has the file open"
 exec 3>>/mnt/nas/exported/note
+"$VSTACKFS" redundancy config redundant_storage=yes --mount /mnt/videos >/dev/null
 "$VSTACKFS" import --move /mnt/client/exported /mnt/videos/moved >/run/said && exit 1
 grep 'note: left: it was copied, but the server' /run/said
 diff <(attributes_of /mnt/client/source) <(attributes_of /mnt/videos/moved)

@@ -39,6 +39,7 @@ echo "== import and export"
 mkdir imported "$WORK/exported"
 setfacl -m d:u:4243:rwx imported
 cp -a "$WORK/source" "$WORK/disk"
+redundant_storage
 "$VSTACKFS" import --move "$WORK/disk" "$MNT/imported"
 setfacl -k imported
 acls imported | diff "$WORK/source.acls" -

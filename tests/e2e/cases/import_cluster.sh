@@ -18,6 +18,7 @@ read_from_disk() {
 small_disk "$WORK/disk" 2G
 DATA=$WORK/disk/data
 cl_up
+redundant_storage
 mkdir card out "$MNT/files"
 
 make_bytes card/birthday $((3 * MIB))

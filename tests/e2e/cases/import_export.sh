@@ -29,6 +29,7 @@ same_inode() {
 
 mkdir -p one/.node two out
 vs_mount
+redundant_storage
 "$VSTACKFS" node add "$WORK/one/.node" --mount "$MNT" >/dev/null
 
 # ---- properties, in and out ----
@@ -151,6 +152,7 @@ vs_umount
 small_disk "$WORK/disk" 200M
 DATA=$WORK/disk/data
 vs_mount
+redundant_storage
 head -c $((3 * MIB)) /dev/urandom >two/birthday
 before=$(read_from_disk)
 "$VSTACKFS" import --move two "$MNT"
@@ -169,6 +171,7 @@ mkdir memory
 mount -t tmpfs memory memory
 DATA=$WORK/memory/data
 vs_mount
+redundant_storage
 incomplete 'this node is in memory' import --move two "$MNT"
 exists two/wedding
 vs_umount

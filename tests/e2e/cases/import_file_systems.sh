@@ -15,6 +15,7 @@ imported() {
 SKIPPED='[.complete, .copied, ([.skipped[].path | sub(".*/"; "")] | sort)]'
 
 vs_mount
+redundant_storage
 for type in ext4 xfs btrfs; do
     small_disk "$WORK/$type" 400M $type
     [ $type != btrfs ] || btrfs property set "$WORK/btrfs" compression zstd
@@ -73,6 +74,7 @@ crowded() {
     make_bytes "$WORK/bytes" $((4 * MIB))
     for n in $(seq 10 73); do cat <(echo "$n") "$WORK/bytes" >"$disk/media/$n"; done
     vs_mount --disk "$disk/.node"
+    redundant_storage
     sync -f "$disk"
     fallocate -l $(($(df -B1 --output=avail "$disk" | tail -n 1) - 260 * MIB)) "$disk/filler"
 }

@@ -76,6 +76,7 @@ with_full_disk() {
 power_disk "$SYSTEM" 1G
 power_disk "$PLAIN" 400M
 vs_mount
+redundant_storage
 mkdir "$MNT/files"
 for n in $(seq $((4 + CUTS * 2))); do
     dir=$PLAIN/files/$((n % 3))/$n

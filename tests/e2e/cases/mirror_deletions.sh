@@ -16,6 +16,7 @@ kept_runs() {
 
 set_clock 0
 mount_with_clock
+redundant_storage
 mkdir "$usb" "$MNT/2019" "$MNT/dir"
 for name in a b c d e 2019/wedding dir/f; do echo "$name" >"$MNT/$name"; done
 mirror 0 "$COUNTS" '[7,0,0,0]' --dry-run "$MNT" "$usb"

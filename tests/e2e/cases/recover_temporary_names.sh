@@ -17,6 +17,7 @@ mkdir -p /srv/disk{1..5} /srv/backup away card
 vs_mount --disk=/srv/disk{1..5}
 mkdir "$MNT/family"
 cp holiday.mkv card/wedding.mkv
+redundant_storage
 vs import --move card "$MNT/family"
 rsync holiday.mkv "$MNT/birthday.mkv"
 cp holiday.mkv "$MNT/$long_name"

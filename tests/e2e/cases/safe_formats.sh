@@ -41,12 +41,18 @@ finds 'no: .*all nodes are on one disk' "$WORK/said"
 finds redundant_storage "$WORK/said"
 vs help safe | finds redundant_storage=yes
 equal "with the original" "$(code_of_safe "$MNT/whole" --original "$WORK/whole")" 1
+mkdir "$WORK/card"
+cp jpeg.jpg "$WORK/card/moved.jpg"
+vs_refused 'would not survive the loss of a disk' import --move "$WORK/card" "$MNT"
+exists "$WORK/card/moved.jpg"
 redundant_storage
 equal "on RAID" "$(code_of_safe "$MNT/whole/jpeg.jpg")" 0
+vs import --move "$WORK/card" "$MNT" >/dev/null
+absent "$WORK/card/moved.jpg"
 
 echo "== whole and cut"
-equal "whole files without a yes" "$(verdicts "$MNT/whole" | grep -v ' yes$' | xargs)" "ps.mpg unknown ts.mts unknown"
-equal "cut files without a no" "$(verdicts "$MNT/cut" | grep -v ' no$' | xargs)" ""
+equal "whole files without a yes" "$(verdicts "$MNT/whole" | sed '/ yes$/d' | xargs)" "ps.mpg unknown ts.mts unknown"
+equal "cut files without a no" "$(verdicts "$MNT/cut" | sed '/ no$/d' | xargs)" ""
 head -c 8192 ps.mpg >"$MNT/between-packs.mpg"
 for path in between-packs.mpg whole/ts.mts whole; do
     equal "exit code for $path" "$(code_of_safe "$MNT/$path")" 3

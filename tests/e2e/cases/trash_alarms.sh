@@ -82,6 +82,7 @@ trash release >/dev/null
 
 since=$(with_clock now)
 old_files "$WORK"/card/DCIM/{1..22}
+redundant_storage
 "$VSTACKFS" import --move "$WORK/card" "$MNT" >/dev/null 2>&1
 with_clock vs undo --since "$since" "$MNT" | finds 'still holds'
 equal "what emptying leaves" "$(trash empty --json | jq -c '.trash | [.files, .alarm_files]')" '[22,22]'
