@@ -11,6 +11,8 @@
 #define JPEG_APP1 0xe1
 #define JPEG_APP2 0xe2
 
+#define JPEG_SEGMENTS_MAX 4096 /* before the image data, with fill bytes */
+
 /* What the segments before the image data say. Thumbnails are inside them, with their own EOI. */
 struct jpeg_header {
     uint64_t data_at;     /* beyond the file if that ends before */
@@ -35,11 +37,11 @@ static bool jpeg_read_header(struct end_scan *s, struct jpeg_header *ret)
     uint64_t at = 2;
 
     *ret = (struct jpeg_header){ .data_at = s->size + 1 };
-    while ((b = end_bytes(s, at, 4)) != NULL) {
+    for (unsigned n = 0; (b = end_bytes(s, at, 4)) != NULL; n++) {
         const unsigned marker = b[1];
         const uint64_t end = at + 2 + box_scan_be(b + 2, 2);
 
-        if (b[0] != 0xff)
+        if (b[0] != 0xff || n == JPEG_SEGMENTS_MAX)
             return false;
         if (marker == 0xff) { /* a fill byte */
             at++;

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #define DIRECTORIES_MAX 256
+#define ENTRIES_MAX     1024       /* of a directory */
 #define VALUES_MAX      (1u << 20) /* of strips and tiles in a file */
 #define ENTRY_BYTES     12
 #define BATCH_VALUES    256
@@ -113,8 +114,13 @@ static bool entry_names_directories(const struct entry *e)
 static void tiff_read_directory(struct tiff *t, uint64_t at)
 {
     struct entry offsets[DATA_KINDS] = { 0 }, lengths[DATA_KINDS] = { 0 };
-    const uint64_t next_at = at + 2 + tiff_number(t, at, 2) * ENTRY_BYTES;
+    const uint64_t entry_count = tiff_number(t, at, 2);
+    const uint64_t next_at = at + 2 + entry_count * ENTRY_BYTES;
 
+    if (entry_count > ENTRIES_MAX) {
+        t->is_unknown = true;
+        return;
+    }
     t->end = MAX(t->end, next_at + 4);
     if (next_at + 4 > t->scan->size)
         return;
