@@ -3,7 +3,6 @@
 #include "common/base/cleanup.h"
 #include "fs/confine/sandbox.h"
 #include "fs/confine/unix_user.h"
-#include "meta/model/acl.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/inet_diag.h>
@@ -20,6 +19,7 @@
 
 #define GROUPS_MAX UNIX_USER_GROUPS_MAX
 #define NO_GROUP   65534 /* of a uid without an account */
+#define NOBODY     65534
 
 #ifndef SYS_setgroups32
 #define SYS_setgroups32 SYS_setgroups
@@ -94,6 +94,15 @@ struct caller caller_of_name(const char *name)
     return c;
 }
 
+struct caller caller_of_user(const struct user *user)
+{
+    const bool is_privileged = user->unix_user[0] == '\0' || strcmp(user->unix_user, "root") == 0;
+
+    if (is_privileged && user->role != USER_ADMINISTER)
+        return (struct caller){ .kind = CALLER_GUEST };
+    return caller_of_name(user->unix_user);
+}
+
 bool caller_equals(const struct caller *a, const struct caller *b)
 {
     return a->kind == b->kind && a->uid == b->uid && strcmp(a->name, b->name) == 0;
@@ -108,6 +117,12 @@ static int look_up(const struct caller *c, gid_t groups[GROUPS_MAX], struct acl_
     *ret = (struct acl_user){ .uid = geteuid(), .gid = getegid(), .groups = groups };
     if (c->kind == CALLER_SERVER)
         return 0;
+    if (c->kind == CALLER_GUEST) {
+        /* A library that was never given to a group has root's, which is not for guests. */
+        ret->uid = NOBODY;
+        ret->gid = c->library_gid != 0 ? c->library_gid : NO_GROUP;
+        return 0;
+    }
     r = c->kind != CALLER_UNKNOWN ? unix_user_find(c->name, c->uid, &user) : -EACCES;
     if (r < 0) {
         ret->uid = c->uid;
@@ -124,7 +139,9 @@ bool caller_can_write(const struct caller *c)
     gid_t groups[GROUPS_MAX];
     struct acl_user user;
 
-    return geteuid() == 0 || (look_up(c, groups, &user) == 0 && user.uid == geteuid());
+    if (geteuid() == 0 || c->kind == CALLER_GUEST)
+        return true;
+    return look_up(c, groups, &user) == 0 && user.uid == geteuid();
 }
 
 /* ---- acting as the caller ---- */
@@ -162,6 +179,11 @@ int caller_assume(const struct caller *c)
 const struct caller *caller_current(void)
 {
     return &current.caller;
+}
+
+const struct acl_user *caller_ids(void)
+{
+    return &current.user;
 }
 
 /* ---- checks in place of the kernel's ---- */

@@ -293,7 +293,7 @@ static int tree_each(struct walk *w, const struct catalog_dir *d)
     int r = 0;
 
     for (size_t i = 0; r >= 0 && i < d->count; i++) {
-        r = w->fn(w->arg, w->path, &d->v[i]);
+        r = w->fn(w->arg, w->path, d, &d->v[i]);
         if (r >= 0 && d->v[i].dir != NULL && walk_enter(w, len, d->v[i].name))
             r = tree_each(w, d->v[i].dir);
         w->path[len] = '\0';

@@ -54,9 +54,10 @@ void catalog_close(struct catalog *c);
 /* Include every change that was made before this call. It reads with the server's permissions. */
 int catalog_refresh(struct catalog *c, int folder);
 
-/* Call `fn` for each entry, in the order of their paths. `parent` is the path of its directory.
- * A refresh waits for `fn`; a negative result ends the walk, and is returned. */
-typedef int catalog_fn(void *arg, const char *parent, const struct catalog_entry *e);
+/* Call `fn` for each entry, in the order of their paths. `parent` is the path of `dir`, its
+ * directory. A refresh waits for `fn`; a negative result ends the walk, and is returned. */
+typedef int catalog_fn(void *arg, const char *parent, const struct catalog_dir *dir,
+                       const struct catalog_entry *e);
 int catalog_each(struct catalog *c, void *arg, catalog_fn *fn);
 
 #endif

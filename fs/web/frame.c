@@ -18,7 +18,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/syscall.h>
 
 #define FRAME_FILE_BYTES_MAX (64u << 10) /* A larger image is scaled down. */
 #define FRAME_JPEG_BYTES_MAX (8u << 20)
@@ -116,17 +115,12 @@ static void frame_decode(struct vs_job *job)
     frame_finish(t);
 }
 
-/* Check that the viewer may read this file. It is not opened, because that wakes its disks. The
- * faccessat() of the C library may fall back to a check that ignores the viewer's identity. */
+/* Check that the viewer may read this file. It is not opened, because that wakes its disks. */
 static bool stat_if_readable(int folder, const char *path, struct stat *ret)
 {
     VS_AUTO_FD int fd = web_open_below(folder, path, O_PATH);
 
-    if (fd < 0 || web_check_file(fd, ret) < 0)
-        return false;
-    if (caller_is_checked() && caller_check_file(fd, R_OK) < 0)
-        return false;
-    return syscall(SYS_faccessat2, fd, "", R_OK, AT_EMPTY_PATH | AT_EACCESS) == 0;
+    return fd >= 0 && web_check_file(fd, ret) == 0 && web_check_access(fd, R_OK) == 0;
 }
 
 static bool is_heif(const char *path)
@@ -271,6 +265,7 @@ static void frame_answer(struct web *w, struct http_req *q)
 
     if (!web_get_path(q, path))
         return;
+    http_reply_header(q, "Vary", "Cookie"); /* The next user of this browser may see less. */
     fd = folder < 0 ? folder : web_open_below(folder, path, O_PATH);
     if (fd < 0 || fstat(fd, &st) < 0) {
         web_reply_error(q, fd < 0 ? fd : -errno, path);

@@ -113,6 +113,17 @@ static struct handle *add(struct handles *h, struct handle *handle)
     return handle;
 }
 
+/* Check that the caller could still open the file. It may have been renamed or deleted. */
+static int check_still_readable(const struct web *w, const struct handle *handle)
+{
+    VS_AUTO_FD int fd = -1;
+
+    if (caller_current()->kind == CALLER_SERVER)
+        return 0;
+    fd = web_open(w, handle->path, O_PATH);
+    return fd == -EACCES || web_check_access(handle->fd, R_OK) == -EACCES ? -EACCES : 0;
+}
+
 int handles_get(struct web *w, const char *view, const char *path, struct handle **ret)
 {
     struct handles *h = &w->handles;
@@ -121,8 +132,13 @@ int handles_get(struct web *w, const char *view, const char *path, struct handle
     int fd;
 
     if (handle != NULL) {
-        *ret = handle;
-        return 0;
+        const int r = check_still_readable(w, handle);
+
+        if (r < 0)
+            handles_put(h, handle);
+        else
+            *ret = handle;
+        return r;
     }
     /* O_NONBLOCK: a pipe of this name must not wait for a writer. */
     fd = web_open(w, path, O_RDONLY | O_NONBLOCK);

@@ -242,17 +242,39 @@ static bool may_browse(int folder, const char *dir)
     return true;
 }
 
+/* Whether the catalog has the present names of a directory. Older ones may be from a time when it
+ * was private, or from another directory of that name. */
+static bool is_current(int folder, const char *path, const struct catalog_dir *dir)
+{
+    VS_AUTO_FD int fd = web_open_below(folder, path, O_PATH);
+    struct stat st;
+
+    if (fd < 0 || fstat(fd, &st) < 0)
+        return false;
+    return dir->is_settled && st.st_ino == dir->ino && web_time_ns(&st.st_ctim) == dir->changed_ns;
+}
+
+static bool exists(int folder, const char *dir, const char *name)
+{
+    VS_AUTO_FD int parent = web_open_below(folder, dir, O_PATH | O_DIRECTORY);
+    struct stat st;
+
+    return parent >= 0 && fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) == 0;
+}
+
 struct search {
     char words[NAME_FOLD_BYTES];
     int folder;
     char checked[WEB_PATH_BYTES]; /* the directory of the last match */
     bool is_allowed;              /* may_browse() of it */
+    bool may_be_stale;            /* Its names must be looked up before they are shown. */
     bool wants_dirs;
     struct listing *l;
 };
 
 /* Count a match, and keep it only if it is on the requested page. */
-static int search_entry(void *arg, const char *parent, const struct catalog_entry *e)
+static int search_entry(void *arg, const char *parent, const struct catalog_dir *dir,
+                        const struct catalog_entry *e)
 {
     struct search *s = arg;
     struct listing *l = s->l;
@@ -262,8 +284,12 @@ static int search_entry(void *arg, const char *parent, const struct catalog_entr
     if (strcmp(parent, s->checked) != 0) {
         snprintf(s->checked, sizeof(s->checked), "%s", parent);
         s->is_allowed = may_browse(s->folder, parent);
+        s->may_be_stale =
+            caller_current()->kind != CALLER_SERVER && !is_current(s->folder, parent, dir);
     }
-    if (!s->is_allowed || l->total++ < l->offset || l->count == l->limit)
+    if (!s->is_allowed || (s->may_be_stale && !exists(s->folder, parent, e->name)))
+        return 0;
+    if (l->total++ < l->offset || l->count == l->limit)
         return 0;
     return listing_add(l, parent, e->name, s->wants_dirs);
 }
@@ -291,11 +317,13 @@ static bool is_too_old(const struct listing *recent, int64_t changed_us)
     return recent->count == RECENT_ROWS && changed_us <= recent->v[RECENT_ROWS - 1].value;
 }
 
-static int collect_dir(void *arg, const char *parent, const struct catalog_entry *e)
+static int collect_dir(void *arg, const char *parent, const struct catalog_dir *dir,
+                       const struct catalog_entry *e)
 {
     struct listing *dirs = arg;
     int r = e->dir != NULL ? listing_add(dirs, parent, e->name, true) : 0;
 
+    (void)dir;
     if (r == 0 && e->dir != NULL)
         dirs->v[dirs->count - 1].value = e->dir->changed_ns / 1000;
     return r;

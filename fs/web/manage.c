@@ -157,9 +157,14 @@ static void folder_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
     AUTO_CLOSE(target_close) struct target t = { .dir = -1 };
+    int r;
 
-    if (target_open(&t, folder, q, "path") && check_visible(q, &t))
-        reply_result(q, mkdirat(t.dir, t.name, web_new_mode(w, t.dir)) < 0 ? -errno : 0, t.path);
+    if (!target_open(&t, folder, q, "path") || !check_visible(q, &t))
+        return;
+    r = caller_check_file(t.dir, W_OK | X_OK);
+    if (r == 0 && mkdirat(t.dir, t.name, web_new_mode(w, t.dir)) < 0)
+        r = -errno;
+    reply_result(q, r, t.path);
 }
 
 /* ---- rename and move ---- */

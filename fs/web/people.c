@@ -198,7 +198,7 @@ static void find_session(struct people *p, struct http_req *q, struct person *re
         return;
     ret->role = user->role;
     ret->manages = user->role == USER_ADMINISTER;
-    ret->caller = caller_of_name(user->unix_user);
+    ret->caller = caller_of_user(user);
     memcpy(ret->name, user->name, sizeof(ret->name));
 }
 
@@ -293,7 +293,7 @@ bool people_manages(struct http_req *q)
     struct person who;
 
     people_find(q, &who);
-    return who.role >= USER_ADMINISTER && who.manages;
+    return who.role >= USER_ADMINISTER && who.manages && caller_can_write(&who.caller);
 }
 
 void people_who_watch(struct http_req *q)

@@ -80,6 +80,8 @@ static void reply_me(struct http_req *q, const struct person *who)
         vs_json_set_text(j, "name", who->name);
     if (who->manages)
         vs_json_set_bool(j, "manages", true);
+    if (who->role != 0 && !caller_can_write(&who->caller))
+        vs_json_set_bool(j, "read_only", true);
     if (who->film != NULL)
         vs_json_set_u64(j, "until_s", (uint64_t)who->link_until_s);
     http_reply_header(q, "Cache-Control", "no-store");
@@ -190,6 +192,7 @@ static void check_password(struct vs_job *job)
         reply_token(s->q, key);
     } else if (is_right) {
         memcpy(who.name, s->user.name, sizeof(who.name));
+        who.caller = caller_of_user(&s->user);
         set_cookie(s->q, key);
         reply_me(s->q, &who);
     } else {

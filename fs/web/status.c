@@ -1,7 +1,8 @@
 /* The reports of the mount, passed on as they are: GET /api/status, /api/live, /api/inbox,
  * /api/history, GET /metrics.
  *
- * Failure modes: 404 if this mount has no such report; 503 if the mount has ended. */
+ * Failure modes: 404 if this mount has no such report; 503 if the mount has ended; 403 for a report
+ * with names, if the mount would take its reader for the server. */
 #include "common/base/buf.h"
 #include "common/base/cleanup.h"
 #include "fs/web/web.h"
@@ -24,19 +25,29 @@ static void report_reply(struct web *w, struct http_req *q, const char *path, co
     vs_buf_close(&text);
 }
 
+static void report_with_names_reply(struct web *w, struct http_req *q, const char *path)
+{
+    if (caller_is_checked())
+        http_reply_error(q, 403, "denied",
+                         "The web server does not run as root, so it cannot limit this report to "
+                         "your files. Run vstackfs status instead.");
+    else
+        report_reply(w, q, path, "application/json");
+}
+
 static void status_answer(struct web *w, struct http_req *q)
 {
-    report_reply(w, q, ".vstack/status", "application/json");
+    report_with_names_reply(w, q, ".vstack/status");
 }
 
 static void live_answer(struct web *w, struct http_req *q)
 {
-    report_reply(w, q, ".vstack/live", "application/json");
+    report_with_names_reply(w, q, ".vstack/live");
 }
 
 static void inbox_answer(struct web *w, struct http_req *q)
 {
-    report_reply(w, q, ".vstack/inbox", "application/json");
+    report_with_names_reply(w, q, ".vstack/inbox");
 }
 
 static void metrics_answer(struct web *w, struct http_req *q)

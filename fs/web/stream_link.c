@@ -48,7 +48,7 @@ int people_link_key(struct people *p, enum link_kind kind, const char *name,
     user = users_find(&p->users, name);
     if (user == NULL)
         return -EACCES;
-    *ret_caller = caller_of_name(user->unix_user);
+    *ret_caller = caller_of_user(user);
     snprintf(input.purpose, sizeof(input.purpose), "%s", kind == LINK_STREAM ? "stream" : "share");
     snprintf(input.name, sizeof(input.name), "%s", user->name);
     if (kind == LINK_STREAM)

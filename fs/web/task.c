@@ -70,7 +70,7 @@ static int check_mount_point(const struct web *w)
 {
     VS_AUTO_FD int root = -1;
 
-    if (w->is_private || caller_current()->kind == CALLER_SERVER)
+    if (caller_current()->kind == CALLER_SERVER)
         return 0;
     if (w->excludes_others && (caller_is_checked() || geteuid() == 0))
         return -EACCES;
@@ -110,19 +110,34 @@ static int open_folder(const struct web *w)
     return r < 0 ? r : fd;
 }
 
-int web_open_folder(const struct web *w)
+/* Open the folder with the server's rights, for a caller to whom its path is no barrier. A guest
+ * gets its group. */
+static int open_folder_as_server(const struct web *w)
 {
     struct caller caller = *caller_current();
-    int r = check_mount_point(w), fd;
+    struct stat st;
+    int fd, r;
 
-    if (r < 0 || !w->is_private || caller.kind == CALLER_SERVER)
-        return r < 0 ? r : open_folder(w);
     (void)caller_assume(&caller_server);
     fd = open_folder(w);
+    if (caller.kind == CALLER_GUEST)
+        caller.library_gid = fd >= 0 && fstat(fd, &st) == 0 ? st.st_gid : 0;
     r = caller_assume(&caller);
     if (r < 0 && fd >= 0)
         close(fd);
     return r < 0 ? r : fd;
+}
+
+int web_open_folder(const struct web *w)
+{
+    const struct caller *caller = caller_current();
+    int r;
+
+    /* Guests have no account on this machine, so its directories say nothing about them. */
+    if (caller->kind == CALLER_GUEST || (w->is_private && caller->kind != CALLER_SERVER))
+        return open_folder_as_server(w);
+    r = check_mount_point(w);
+    return r < 0 ? r : open_folder(w);
 }
 
 static ssize_t path_of(int fd, char ret[WEB_PATH_BYTES])
@@ -156,6 +171,8 @@ mode_t web_new_mode(const struct web *w, int dir)
     struct stat st;
     char link[WEB_FD_PATH_BYTES];
 
+    if (caller_is_checked()) /* It will belong to the server, and the guest must add to it. */
+        return 0777;
     web_fd_path(dir, link);
     if ((fstat(dir, &st) == 0 && (st.st_mode & shared) == shared) ||
         getxattr(link, ACL_DEFAULT_XATTR, NULL, 0) > 0)
@@ -198,6 +215,14 @@ static int open_beneath(int folder, const char *path, int flags, uint64_t links)
     if (r < 0)
         close(fd);
     return r < 0 ? r : fd;
+}
+
+int web_check_access(int fd, int access)
+{
+    if (caller_check_file(fd, (unsigned)access) < 0)
+        return -EACCES;
+    /* The faccessat() of the C library may fall back to a check that ignores the caller. */
+    return syscall(SYS_faccessat2, fd, "", access, AT_EMPTY_PATH | AT_EACCESS) < 0 ? -errno : 0;
 }
 
 int web_open_no_links(int folder, const char *path, int flags)

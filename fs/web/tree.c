@@ -80,8 +80,7 @@ static int tree_add(struct tree *t, const char *path)
         return -errno;
     if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode) && !S_ISLNK(st.st_mode))
         return 0;
-    if (t->is_archive && S_ISREG(st.st_mode) &&
-        (faccessat(t->folder, path, R_OK, AT_EACCESS) < 0 || caller_check_file(fd, R_OK) < 0))
+    if (t->is_archive && S_ISREG(st.st_mode) && web_check_access(fd, R_OK) == -EACCES)
         return -EACCES;
     t->path_bytes += strlen(path) + strlen(target);
     if (t->count == ENTRIES_MAX || t->path_bytes > PATHS_BYTES_MAX)
@@ -135,10 +134,10 @@ static struct tree *tree_of(struct web *w, struct http_req *q, bool is_archive)
         web_reply_error(q, -ENOMEM, path);
         return NULL;
     }
-    t->caller = *caller_current();
     t->is_archive = is_archive;
     t->fd = -1;
     r = t->folder = web_open_folder(w);
+    t->caller = *caller_current(); /* A guest has its group only now. */
     http_req_set_state(q, t);
     /* The archive of a link has what it leads to; deleting a link deletes only the link. */
     if (r >= 0)

@@ -56,7 +56,7 @@ int web_upload_file_resolve(const struct web *w, char path[WEB_PATH_BYTES])
     if (dir < 0 || len == 0 || web_real_path(root, dir, real) < 0)
         return dir == -EACCES ? dir : 0;
     real_len = strlen(real);
-    if (real_len > 0 && faccessat(dir, ".", W_OK, AT_EACCESS) < 0 && errno == EACCES)
+    if (real_len > 0 && web_check_access(dir, W_OK | X_OK) == -EACCES)
         return -EACCES;
     len += real_len == 0;
     if (real_len + strlen(path + len) < WEB_PATH_BYTES) {
@@ -88,6 +88,31 @@ static int folder_open(const struct web_upload_place *p)
     return web_open(p->web, path, O_PATH | O_DIRECTORY);
 }
 
+/* Limit the mode of a new folder in `above`, so that it shows an upload to nobody who cannot see
+ * its destination: the first `len` bytes of the path. */
+static mode_t limit_to_destination(const struct web_upload_place *p, size_t len, int above,
+                                   mode_t mode)
+{
+    const mode_t public = S_IROTH | S_IXOTH, for_group = S_IRGRP | S_IXGRP;
+    char path[WEB_PATH_BYTES];
+    VS_AUTO_FD int fd = -1;
+    struct stat destination, parent;
+    gid_t gid;
+
+    snprintf(path, sizeof(path), "%.*s", (int)len, p->path);
+    fd = web_open(p->web, path, O_PATH | O_DIRECTORY);
+    if (fd == -ENOENT || fd == -ENOTDIR)
+        return mode;
+    if (fd < 0 || fstat(fd, &destination) < 0 || fstat(above, &parent) < 0)
+        return mode & S_IRWXU;
+    if ((destination.st_mode & public) == public)
+        return mode;
+    gid = (parent.st_mode & S_ISGID) != 0 ? parent.st_gid : caller_ids()->gid;
+    if (gid == destination.st_gid && (destination.st_mode & for_group) == for_group)
+        return mode & (S_IRWXU | S_IRWXG);
+    return mode & S_IRWXU;
+}
+
 /* Like folder_open(), and make the folders that are missing. */
 static int folder_make(const struct web_upload_place *p, mode_t mode)
 {
@@ -103,11 +128,16 @@ static int folder_make(const struct web_upload_place *p, mode_t mode)
 
         if (name == NULL)
             return -ENOMEM;
-        if (mkdirat(above, name, mode) < 0 && errno != EEXIST)
+        dir = web_open_no_links(above, name, O_PATH | O_DIRECTORY);
+        if (dir != -ENOENT)
+            continue;
+        if (caller_check_file(above, W_OK | X_OK) < 0)
+            return -EACCES;
+        if (mkdirat(above, name, limit_to_destination(p, (size_t)(slash - p->path), above, mode)) <
+                0 &&
+            errno != EEXIST)
             return -errno;
-        dir = openat(above, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-        if (dir < 0)
-            return -errno;
+        dir = web_open_no_links(above, name, O_PATH | O_DIRECTORY);
     }
     return dir;
 }
@@ -123,6 +153,8 @@ int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
 
     if (dir < 0)
         return dir;
+    if (caller_check_file(dir, W_OK | X_OK) < 0)
+        return -EACCES;
     web_upload_part_name(name_of(p->path), p->id, part);
     fd = openat(dir, part, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, mode & 0666);
     if (fd < 0)

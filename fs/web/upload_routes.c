@@ -55,7 +55,8 @@ static const struct fault faults[] = {
     { -ENOSPC, 507, "full",
       "The library has no free space for this file: delete files or add a disk, then resume." },
     { -EACCES, 403, "denied",
-      "You have no permission to write to the inbox, or to that folder in it." },
+      "You have no permission to write to the inbox, or to that folder in it. An administrator "
+      "can give the inbox to the library's group." },
     { -EISDIR, 409, "folder", "The inbox has a folder of that name; choose another name." },
     { -ENOTDIR, 409, "folder",
       "A file has the name of one of the folders; choose another folder." },

@@ -403,6 +403,9 @@ int users_set_unix_user(struct users *u, const char *name, const char *unix_user
     if (unix_user[0] != '\0' &&
         (!name_is_valid(unix_user) || unix_user_find(unix_user, 0, &found) < 0))
         return vs_explain(-EINVAL, why, "there is no Unix user '%.64s' on this machine", unix_user);
+    if (unix_user[0] != '\0' && found.uid == 0 && user->role != USER_ADMINISTER)
+        return vs_explain(-EPERM, why,
+                          "only an administrator can act as root; choose another Unix user");
     snprintf(user->unix_user, sizeof(user->unix_user), "%s", unix_user);
     return 0;
 }

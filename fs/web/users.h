@@ -28,7 +28,7 @@ enum user_role {
 
 struct user {
     char name[USER_NAME_BYTES];
-    char unix_user[USER_NAME_BYTES]; /* whose file permissions apply; "": the server's */
+    char unix_user[USER_NAME_BYTES]; /* whose file permissions apply; "": see caller_of_user() */
     enum user_role role;
     struct secret_cost cost;
     uint8_t salt[SECRET_SALT_BYTES], hash[SECRET_BYTES];

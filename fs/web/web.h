@@ -76,6 +76,9 @@ int web_open_folder(const struct web *w);
 int web_open_below(int folder, const char *path, int flags);
 /* The same, but any symbolic link in the path gives -ELOOP. */
 int web_open_no_links(int folder, const char *path, int flags);
+/* Check the caller's `access` to a file, as access(2) does. `fd` may have O_PATH, which wakes no
+ * disk. -EACCES; -ENOSYS before Linux 5.8. */
+int web_check_access(int fd, int access);
 /* Write the path of an open file relative to `folder`, without symbolic links. */
 int web_real_path(int folder, int fd, char ret[WEB_PATH_BYTES]);
 /* The mode for a new directory in `dir`; a file gets the same without the execute bits. The group

@@ -420,8 +420,9 @@ const struct cli_command cli_commands[] = {
       "vstackfs web-user role anna administer" },
     { "web-user unix", "NAME [USER]", cli_web_user_change, "--web-users",
       "tie a user to a Unix user",
-      "NAME then has the file permissions of USER, who owns the uploads. Without USER, NAME has "
-      "those of the web server again.",
+      "NAME then has the file permissions of USER, who owns the uploads. Without USER, an "
+      "administrator has those of the web server, and others those of nobody with the library's "
+      "group.",
       "vstackfs web-user unix anna anna" },
     { "web-user remove", "NAME", cli_web_user_change, "--web-users", "remove a user",
       "The user can no longer sign in.",

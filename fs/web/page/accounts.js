@@ -44,7 +44,7 @@ function editUser(user, users) {
   const unix = make("input", { value: user?.unix_user ?? "", autocomplete: "off" });
   return change({ title: user ? `Edit ${user.name}` : "Add a user", verb: "Save",
     content: [user ? name : field("Name", name), field(user ? "New password (optional)" : "Password", password), field("Role", role),
-      field("Unix user (optional)", unix), "With a Unix user, the file permissions of that account apply. Without one, the user sees the whole library."],
+      field("Unix user (optional)", unix), "With a Unix user, the file permissions of that account apply. Without one, an administrator sees the whole library, and others see what everybody or the library's group may read."],
     async submit() {
       if (!user && users.some((other) => other.name === name.value.trim())) throw new Error("This user exists already.");
       await post("/api/users", { name: user?.name ?? name.value.trim(), password: password.value || undefined, role: role.value, unix_user: unix.value.trim() });

@@ -97,7 +97,8 @@ for (const element of document.querySelectorAll("[data-needs]")) element.hidden 
 document.getElementById("go-trash").hidden = !me.manages;
 setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
 if (may("upload")) mountUploads(document.getElementById("upload-area"), currentFolder, Boolean(me.manages));
-if (may("administer")) watchHealth();
+if (me.read_only) document.getElementById("go-storage").hidden = true;
+else if (may("administer")) watchHealth();
 if (may("watch")) loadTopFolders();
 document.getElementById("go-settings").hidden = !hasSettings;
 if (me.name && may("administer")) {
