@@ -72,6 +72,7 @@ static void users_answer(struct web *w, struct http_req *q)
     struct person who;
     size_t len;
     const void *body = http_req_body(q, &len);
+    bool removes = false;
     int r = 0;
 
     if (!find_administrator(w, q, &who))
@@ -86,6 +87,9 @@ static void users_answer(struct web *w, struct http_req *q)
     if (request != NULL)
         r = users_change(w->people->users_file, why, change_user,
                          &(struct change){ request, who.name });
+    (void)vs_json_get_bool(request, "remove", &removes);
+    if (r == 0 && removes) /* If they stay listed, they still do not work. */
+        (void)link_list_forget_user(w->people->users_file, vs_json_get_text(request, "name"));
     vs_json_free(request);
     if (r < 0) {
         http_reply_error(q, 400, "refused", "Nothing was changed: %s.", why);

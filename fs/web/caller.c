@@ -105,7 +105,13 @@ struct caller caller_of_user(const struct user *user)
 
 bool caller_equals(const struct caller *a, const struct caller *b)
 {
-    return a->kind == b->kind && a->uid == b->uid && strcmp(a->name, b->name) == 0;
+    return a->kind == b->kind && a->uid == b->uid && strcmp(a->name, b->name) == 0 &&
+           strcmp(a->link.id, b->link.id) == 0;
+}
+
+bool caller_has_link(const struct caller *c)
+{
+    return c->link.id[0] != '\0';
 }
 
 /* Find the ids of `c`, whose supplementary groups go into `groups`. */

@@ -11,6 +11,7 @@
 #ifndef VS_FS_WEB_CALLER_H
 #define VS_FS_WEB_CALLER_H
 
+#include "fs/web/linked_file.h"
 #include "fs/web/users.h"
 #include "meta/model/acl.h"
 #include <sys/types.h>
@@ -26,6 +27,7 @@ struct caller {
     uid_t uid;                  /* of CALLER_UID, otherwise 0 */
     char name[USER_NAME_BYTES]; /* of CALLER_NAME, otherwise "" */
     gid_t library_gid;          /* of CALLER_GUEST; 0 until web_open_folder() has found it */
+    struct linked_file link;    /* The holder of a link acts as its maker, but only on this file. */
 };
 
 extern const struct caller caller_server;
@@ -37,6 +39,7 @@ struct caller caller_of_name(const char *name);
 /* The Unix user of a web user. Only an administrator can be the server or root. */
 struct caller caller_of_user(const struct user *user);
 bool caller_equals(const struct caller *a, const struct caller *b);
+bool caller_has_link(const struct caller *c);
 /* Whether changes can be made in the name of `c`. */
 bool caller_can_write(const struct caller *c);
 

@@ -46,8 +46,10 @@ static bool is_reserved(const char *dir, const char *name)
            (dir[0] == '\0' && (strcmp(name, "inbox") == 0 || strcmp(name, ".vstack") == 0));
 }
 
-static int dir_add(struct catalog_dir *d, const char *name, bool is_dir)
+static int dir_add(struct catalog_dir *d, const struct dirent *found)
 {
+    const char *name = found->d_name;
+    const bool is_dir = found->d_type == DT_DIR;
     size_t name_bytes = strlen(name) + 1, key_bytes;
     char key[NAME_FOLD_BYTES];
     struct catalog_entry *e;
@@ -58,7 +60,8 @@ static int dir_add(struct catalog_dir *d, const char *name, bool is_dir)
     key_bytes = strlen(key) + 1;
     e = &d->v[d->count++];
     *e = (struct catalog_entry){ .name = malloc(name_bytes + key_bytes),
-                                 .dir = is_dir ? calloc(1, sizeof(*e->dir)) : NULL };
+                                 .dir = is_dir ? calloc(1, sizeof(*e->dir)) : NULL,
+                                 .inode = found->d_ino };
     if (e->name == NULL || (is_dir && e->dir == NULL))
         return -ENOMEM;
     memcpy(e->name, name, name_bytes);
@@ -158,7 +161,7 @@ int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir 
         if (is_reserved(path, e->d_name))
             continue;
         if (all || catalog_shows(e->d_name) || is_image(e->d_name))
-            r = dir_add(ret, e->d_name, e->d_type == DT_DIR);
+            r = dir_add(ret, e);
         else
             ret->hidden++;
     }

@@ -1,4 +1,4 @@
-/* catalog: the names of the library in memory, sorted and folded, for searches.
+/* catalog: the names of the library in memory, sorted and folded, for searches and links.
  *
  * Happy path: catalog_refresh() compares the change time of each directory, and reads only those
  * that have changed. Searches use the previous state meanwhile, and never wait for the mount.
@@ -19,6 +19,7 @@ struct catalog_entry {
     char *name;
     const char *key;         /* name_fold() of the name, in the same allocation */
     struct catalog_dir *dir; /* NULL for a file */
+    uint64_t inode;
 };
 
 /* The names that the web interface shows in one directory, in the order of name_order(). */

@@ -149,12 +149,12 @@ static void end_answer(struct web *w, struct http_req *q)
 
 static void file_run(struct http_req *q)
 {
-    web_start(q, file_answer);
+    web_start_with_link(q, file_answer);
 }
 
 static void end_run(struct http_req *q)
 {
-    web_start(q, end_answer);
+    web_start_with_link(q, end_answer);
 }
 
 const struct http_route web_file_routes[] = {

@@ -11,47 +11,64 @@
 #include <stdio.h>
 #include <string.h>
 
-#define FILM_BYTES 4096
+#define FILM_BYTES       4096
+#define SIGNATURE_DIGITS ((size_t)2 * SECRET_BYTES)
+#define HEX_DIGITS       "0123456789abcdef"
 
-static int sign(const uint8_t key[SECRET_BYTES], const char *film, int64_t until_s,
+static int sign(const uint8_t key[SECRET_BYTES], const char *film, const char *id, int64_t until_s,
                 uint8_t ret[SECRET_BYTES])
 {
-    char text[FILM_BYTES + 32];
-    int len = snprintf(text, sizeof(text), "%" PRId64 " %s", until_s, film);
+    char text[FILM_BYTES + FILE_ID_BYTES + 32];
+    int len = snprintf(text, sizeof(text), "file %" PRId64 " %s %s", until_s, id, film);
 
     return len < (int)sizeof(text) ? secret_sign(key, text, (size_t)len, ret) : -ENAMETOOLONG;
 }
 
-int film_link_make(const uint8_t key[SECRET_BYTES], const char *film, int64_t until_s,
-                   char ret[FILM_LINK_BYTES])
+int film_link_make(const uint8_t key[SECRET_BYTES], const char *film, const char *id,
+                   int64_t until_s, char ret[FILM_LINK_BYTES])
 {
     uint8_t signature[SECRET_BYTES];
-    char hex[2 * SECRET_BYTES + 1];
+    char hex[SIGNATURE_DIGITS + 1];
     char encoded[WEB_PATH_ENCODED_BYTES];
-    int r = strlen(film) < FILM_BYTES ? sign(key, film, until_s, signature) : -ENAMETOOLONG;
+    int r = strlen(film) < FILM_BYTES ? sign(key, film, id, until_s, signature) : -ENAMETOOLONG;
 
     if (r < 0)
         return r;
     web_path_encode(film, encoded);
     vs_hex(signature, sizeof(signature), hex);
-    snprintf(ret, FILM_LINK_BYTES, "/?film=%s&link=%" PRId64 "-%s", encoded, until_s, hex);
+    snprintf(ret, FILM_LINK_BYTES, "/?film=%s&link=%" PRId64 "-%s-%s", encoded, until_s, hex, id);
     return 0;
+}
+
+const char *film_link_id(const char *link)
+{
+    const char *dash = strchr(link, '-'), *id;
+    size_t len;
+
+    if (dash == NULL || strspn(dash + 1, HEX_DIGITS) != SIGNATURE_DIGITS ||
+        dash[1 + SIGNATURE_DIGITS] != '-')
+        return NULL;
+    id = dash + 1 + SIGNATURE_DIGITS + 1;
+    len = strspn(id, HEX_DIGITS ".-");
+    return len > 0 && len < FILE_ID_BYTES && id[len] == '\0' ? id : NULL;
 }
 
 bool film_link_is_valid(const uint8_t key[SECRET_BYTES], const char *film, const char *link,
                         int64_t now_s, int64_t *ret_until_s)
 {
-    const char *dash = strchr(link, '-');
+    const char *dash = strchr(link, '-'), *id = film_link_id(link);
     uint8_t given[SECRET_BYTES], right[SECRET_BYTES];
     char number[24];
     uint64_t until;
 
-    if (dash == NULL || (size_t)(dash - link) >= sizeof(number) ||
-        strlen(dash + 1) != sizeof(given) * 2 || vs_hex_bytes(dash + 1, given, SECRET_BYTES) < 0)
+    if (id == NULL || (size_t)(dash - link) >= sizeof(number) ||
+        vs_hex_bytes(dash + 1, given, SECRET_BYTES) < 0)
         return false;
     snprintf(number, sizeof(number), "%.*s", (int)(dash - link), link);
-    if (vs_conf_number(number, 0, INT64_MAX, &until) < 0 || (int64_t)until <= now_s ||
-        sign(key, film, (int64_t)until, right) < 0 || !secret_is_same(given, right, sizeof(right)))
+    if (vs_conf_number(number, 0, INT64_MAX, &until) < 0 || (int64_t)until <= now_s)
+        return false;
+    if (sign(key, film, id, (int64_t)until, right) < 0 ||
+        !secret_is_same(given, right, sizeof(right)))
         return false;
     *ret_until_s = (int64_t)until;
     return true;

@@ -292,7 +292,7 @@ static void frame_answer(struct web *w, struct http_req *q)
 
 static void frame_run(struct http_req *q)
 {
-    web_start(q, frame_answer);
+    web_start_with_link(q, frame_answer);
 }
 
 const struct http_route web_frame_routes[] = {

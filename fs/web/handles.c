@@ -113,14 +113,17 @@ static struct handle *add(struct handles *h, struct handle *handle)
     return handle;
 }
 
-/* Check that the caller could still open the file. It may have been renamed or deleted. */
+/* Check that the caller could still open the file. A user's file may have been renamed or deleted.
+ */
 static int check_still_readable(const struct web *w, const struct handle *handle)
 {
     VS_AUTO_FD int fd = -1;
 
-    if (caller_current()->kind == CALLER_SERVER)
+    if (caller_equals(caller_current(), &caller_server))
         return 0;
     fd = web_open(w, handle->path, O_PATH);
+    if (fd < 0 && caller_has_link(caller_current()))
+        return fd;
     return fd == -EACCES || web_check_access(handle->fd, R_OK) == -EACCES ? -EACCES : 0;
 }
 

@@ -1,5 +1,6 @@
 /* Reads and rewrites the file of share links. */
 #include "fs/web/link_list.h"
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "fs/confine/own_files.h"
 #include <errno.h>
@@ -51,6 +52,7 @@ static bool is_granted_by(const struct line *l, const char *user)
 struct change {
     const char *added;            /* a line, or "" */
     const char *signature, *user; /* of the link to revoke */
+    bool forgets_user;            /* Drop that user's links instead. */
     bool is_done;
 };
 
@@ -61,15 +63,20 @@ static char *edit(const char *text, void *arg)
 
     if (changed == NULL)
         return NULL;
-    for (struct line l = { 0 }; line_next(text, &l); at += l.end + 1 - l.start) {
+    for (struct line l = { 0 }; line_next(text, &l);) {
+        if (c->forgets_user && is_granted_by(&l, c->user))
+            continue;
         memcpy(at, l.start, (size_t)(l.end + 1 - l.start));
         if (c->signature != NULL && is_granted_by(&l, c->user) &&
             strncmp(l.signature, c->signature, SIGNATURE_DIGITS) == 0) {
             memcpy(at, REVOKED, STATE_BYTES);
             c->is_done = true;
         }
+        at += l.end + 1 - l.start;
     }
     memcpy(at, c->added, strlen(c->added) + 1);
+    if (strcmp(changed, text) == 0)
+        free(vs_take(&changed));
     return changed;
 }
 
@@ -93,6 +100,13 @@ int link_list_revoke(const char *users_file, const char *signature, const char *
     int r = users_edit_sibling(users_file, SUFFIX, edit, &c);
 
     return r < 0 || c.is_done ? r : -ENOENT;
+}
+
+int link_list_forget_user(const char *users_file, const char *user)
+{
+    struct change c = { .added = "", .user = user, .forgets_user = true };
+
+    return users_edit_sibling(users_file, SUFFIX, edit, &c);
 }
 
 static char *clear(const char *text, void *arg)
@@ -123,6 +137,15 @@ bool link_list_is_revoked(const struct link_list *l, const char *link)
     return false;
 }
 
+/* The links of version 1.2 have no ID, and so no longer work. */
+static bool has_id(const struct line *l)
+{
+    const char *signature =
+        memmem(l->url, (size_t)(l->end - l->url), l->signature, SIGNATURE_DIGITS);
+
+    return signature != NULL && signature[SIGNATURE_DIGITS] == '-';
+}
+
 struct vs_json *link_list_json(const struct link_list *l, const char *user)
 {
     struct vs_json *all = vs_json_array();
@@ -130,7 +153,7 @@ struct vs_json *link_list_json(const struct link_list *l, const char *user)
     for (struct line i = { 0 }; l->text != NULL && line_next(l->text, &i);) {
         struct vs_json *j;
 
-        if (!is_granted_by(&i, user))
+        if (!is_granted_by(&i, user) || !has_id(&i))
             continue;
         j = vs_json_object();
         vs_json_set_bytes(j, "id", i.signature, SIGNATURE_DIGITS);

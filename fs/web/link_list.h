@@ -21,14 +21,17 @@ struct link_list {
 int link_list_add(const char *users_file, const char *url, const char *user);
 /* Revoke the link with this signature. With `user`, only one of that user. -ENOENT. */
 int link_list_revoke(const char *users_file, const char *signature, const char *user);
+/* Forget the links of a user, after that account was removed. */
+int link_list_forget_user(const char *users_file, const char *user);
 /* Forget all links, after their key has changed. */
 int link_list_clear(const char *users_file);
 
 /* Read the file again if it has changed. */
 void link_list_refresh(struct link_list *l, const char *users_file);
-/* `link` is "UNTIL-SIGNATURE". */
+/* `link` is "UNTIL-SIGNATURE-ID". */
 bool link_list_is_revoked(const struct link_list *l, const char *link);
-/* The links that are neither revoked nor expired. With `user`, only those of that user. */
+/* The links that are neither revoked nor expired, and have an ID. With `user`, only those of that
+ * user. */
 struct vs_json *link_list_json(const struct link_list *l, const char *user);
 
 #endif

@@ -514,7 +514,11 @@ WEB_RUN(exists)
 WEB_RUN(list)
 WEB_RUN(search)
 WEB_RUN(recent)
-WEB_RUN(film)
+
+static void film_run(struct http_req *q)
+{
+    web_start_with_link(q, film_answer);
+}
 
 const struct http_route web_list_routes[] = {
     { .path = "/api/list", .methods = HTTP_GET, .begin = people_who_watch, .run = list_run },

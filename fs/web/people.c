@@ -221,16 +221,30 @@ void people_find(struct http_req *q, struct person *ret)
         ret->film = film;
 }
 
+bool people_uses_share_link(const struct http_req *q, const struct person *who)
+{
+    const char *path = http_req_query(q, "path");
+
+    return who->film != NULL && (path == NULL || film_link_covers(who->film, path));
+}
+
 struct caller people_caller(struct http_req *q)
+{
+    struct person who;
+
+    people_find(q, &who);
+    return who.caller;
+}
+
+struct caller people_caller_with_link(struct http_req *q)
 {
     struct people *p = ((struct web *)http_req_arg(q))->people;
     const char *path = http_req_query(q, "path");
     struct person who;
 
     people_find(q, &who);
-    if (who.role != 0)
-        return who.caller;
-    if (who.film != NULL || people_has_link(p, q, path, &who.link_until_s, &who.link_caller))
+    if (people_uses_share_link(q, &who) ||
+        people_has_link(p, q, path, &who.link_until_s, &who.link_caller))
         return who.link_caller;
     return who.caller;
 }
@@ -280,14 +294,6 @@ bool people_may_upload(struct http_req *q)
     return who.role >= USER_UPLOAD ? may_write(q, &who) : refuse(q, &who, USER_UPLOAD);
 }
 
-bool people_is_user(struct http_req *q)
-{
-    struct person who;
-
-    people_find(q, &who);
-    return who.role >= USER_WATCH;
-}
-
 bool people_manages(struct http_req *q)
 {
     struct person who;
@@ -328,12 +334,10 @@ void people_who_manage(struct http_req *q)
 
 void people_with_film(struct http_req *q)
 {
-    const char *path = http_req_query(q, "path");
     struct person who;
 
     people_find(q, &who);
-    if (who.role < USER_WATCH &&
-        (who.film == NULL || (path != NULL && !film_link_covers(who.film, path))))
+    if (who.role < USER_WATCH && !people_uses_share_link(q, &who))
         refuse(q, &who, USER_WATCH);
 }
 

@@ -48,8 +48,6 @@ http_req_fn people_everybody;
 /* The same as people_who_upload(), for a route with a `begin` of its own. False: the request was
  * answered. */
 bool people_may_upload(struct http_req *q);
-/* Whether the caller may see the whole library, unlike the holder of a link. Sends no reply. */
-bool people_is_user(struct http_req *q);
 /* Say whether people_who_manage() would admit the caller, without replying. */
 bool people_manages(struct http_req *q);
 /* Return whether the caller has just entered the password again, or need not. If neither,
@@ -57,8 +55,10 @@ bool people_manages(struct http_req *q);
 bool people_is_confirmed(struct http_req *q);
 bool people_confirm(struct http_req *q);
 /* Whose file permissions apply: the local user who has connected if there is no sign-in; otherwise
- * the Unix user of the signed-in user, or else of whoever made the link. */
+ * the Unix user of the signed-in user. */
 struct caller people_caller(struct http_req *q);
+/* The same, but the maker of a link if the request is for that link's file, also after sign-in. */
+struct caller people_caller_with_link(struct http_req *q);
 
 extern const struct http_route web_people_routes[];
 extern const unsigned web_people_routes_count;

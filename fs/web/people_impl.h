@@ -6,6 +6,7 @@
 #include "common/os/exec.h"
 #include "common/os/text_file.h"
 #include "fs/web/attempts.h"
+#include "fs/web/film_link.h"
 #include "fs/web/link_list.h"
 #include "fs/web/people.h"
 #include "fs/web/sessions.h"
@@ -14,6 +15,8 @@
 #define PEOPLE_COOKIE_BYTES 16
 /* Passwords that wait to be checked. Each takes about 0.3 s. */
 #define PEOPLE_WAITING_MAX  8
+
+struct web;
 
 struct people {
     char *users_file;
@@ -46,6 +49,9 @@ struct person {
 /* Find out who has sent the request. Without struct people everybody has the highest role. */
 void people_find(struct http_req *q, struct person *ret);
 
+/* Whether the request has a share link, and is for nothing that the link does not cover. */
+bool people_uses_share_link(const struct http_req *q, const struct person *who);
+
 /* Read the users again if their file has changed. The caller holds p->lock. */
 void people_refresh_locked(struct people *p);
 
@@ -68,9 +74,15 @@ enum link_kind { LINK_SHARE, LINK_STREAM };
  * the key of the users file, and the server. -EACCES: there is no such user. */
 int people_link_key(struct people *p, enum link_kind kind, const char *name,
                     uint8_t ret[SECRET_BYTES], struct caller *ret_caller);
-/* Say whether the request has a valid share or stream link to `path`. */
+/* Say whether the request has a valid share or stream link to `path`. *ret_caller is its maker,
+ * limited to its file. */
 bool people_has_link(struct people *p, const struct http_req *q, const char *path,
                      int64_t *ret_until_s, struct caller *ret_caller);
+
+/* Make a link of the signed-in user to `path`, on a thread that acts as that user. It ends with
+ * "&by=NAME" or, for a stream, "&user=NAME". Errors: those of web_open() and file_id_get(). */
+int people_make_link(struct web *w, enum link_kind kind, const char *name, const char *path,
+                     int64_t until_s, char ret[FILM_LINK_BYTES]);
 
 /* /api/users and /api/links (fs/web/accounts.c) */
 http_req_fn people_users_run, people_links_run;

@@ -110,3 +110,12 @@ void sidecar_language(const char *path, char ret[SIDECAR_LANGUAGE_BYTES])
             return;
     }
 }
+
+bool sidecar_follow(const char *video, const char *renamed, const char *sidecar, char *ret,
+                    size_t size)
+{
+    const int len = snprintf(ret, size, "%.*s%s", (int)sidecar_stem_bytes(renamed), renamed,
+                             sidecar + sidecar_stem_bytes(video));
+
+    return (size_t)len < size;
+}

@@ -28,6 +28,10 @@ bool sidecar_matches(const char *video, const char *path);
  * part of another video's name, as in Video.Extended.srt. */
 bool sidecar_matches_strictly(const char *video, const char *path);
 
+/* Write the name or path that a sidecar of `video` has beside `renamed`. False: it does not fit. */
+bool sidecar_follow(const char *video, const char *renamed, const char *sidecar, char *ret,
+                    size_t size);
+
 /* Copy the language code among the last tags of a subtitle file's name, or "". */
 void sidecar_language(const char *path, char ret[SIDECAR_LANGUAGE_BYTES]);
 

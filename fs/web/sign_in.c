@@ -11,7 +11,6 @@
 #include "fs/web/web.h"
 
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -328,13 +327,9 @@ static void link_answer(struct web *w, struct http_req *q)
     int64_t seconds = film_link_seconds(valid != NULL ? valid : LINK_DEFAULT);
     int64_t until_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S + seconds;
     char path[WEB_PATH_BYTES], link[FILM_LINK_BYTES];
-    uint8_t key[SECRET_BYTES];
-    char name[WEB_PATH_ENCODED_BYTES];
     struct person who;
     struct vs_json *j;
-    struct stat st;
-    bool is_tied;
-    int fd, r;
+    int r;
 
     if (!people_confirm(q) || !web_get_path(q, path))
         return;
@@ -345,23 +340,17 @@ static void link_answer(struct web *w, struct http_req *q)
                              : "Give the link's lifetime: valid=12h or 7d, up to 366d.");
         return;
     }
-    fd = web_open(w, path, O_RDONLY | O_NONBLOCK);
-    r = fd < 0 ? fd : web_check_file(fd, &st);
-    if (fd >= 0)
-        close(fd);
     people_find(q, &who);
-    is_tied = caller_current()->kind != CALLER_SERVER;
-    if (r == 0)
-        r = people_link_key(w->people, LINK_SHARE, is_tied ? who.name : NULL, key, &who.caller);
-    if (r == 0)
-        r = film_link_make(key, path, until_s, link);
+    r = people_make_link(w, LINK_SHARE, who.name, path, until_s, link);
+    if (r == -EBUSY) {
+        http_reply_error(q, 409, "unfinished",
+                         "'%.300s' is being written; share it when it is complete.", path);
+        return;
+    }
     if (r < 0) {
         web_reply_error(q, r, path);
         return;
     }
-    web_path_encode(who.name, name);
-    if (is_tied)
-        snprintf(link + strlen(link), sizeof(link) - strlen(link), "&by=%.200s", name);
     (void)caller_assume(&caller_server);
     r = link_list_add(w->people->users_file, link, who.name);
     if (r < 0)

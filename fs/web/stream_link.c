@@ -1,12 +1,12 @@
 /* Stream links: URLs for players such as VLC and mpv, which have no session cookie.
  *
  *   POST /api/stream-link?path=                             makes one
- *   GET  /stream/NAME?path=&link=UNTIL-SIGNATURE&user=NAME  the file (fs/web/file.c)
+ *   GET  /stream/NAME?path=&link=LINK&user=NAME             the file (fs/web/file.c)
  *
  * A user's link is signed like a share link (fs/web/film_link.h), but with a key derived from the
  * user's name and password hash. So it is valid for nothing else, and ends with the user's access.
- * The holder of a share link gets that same link, without `user`. A share link of a user who is
- * tied to a Unix user has `by=NAME`, and a key of that user too. Failure mode: 401.
+ * The holder of a share link gets that same link, without `user`. A share link from the page has
+ * `by=NAME`, and a key of that account, which a new password does not change. Failure mode: 401.
  *
  * Threads: any. */
 #include "common/base/cleanup.h"
@@ -16,6 +16,7 @@
 #include "fs/web/people_impl.h"
 #include "fs/web/web.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -29,10 +30,10 @@ static int64_t now_s(void)
 int people_link_key(struct people *p, enum link_kind kind, const char *name,
                     uint8_t ret[SECRET_BYTES], struct caller *ret_caller)
 {
-    /* The text that a share link signs begins with a digit, so none can equal this. */
+    /* The text that a share link signs begins with "file", so none can equal this. */
     struct {
         char purpose[8], name[USER_NAME_BYTES];
-        uint8_t hash[SECRET_BYTES];
+        uint8_t id[USER_ID_BYTES], hash[SECRET_BYTES];
     } input = { .purpose = "" };
     const struct user *user;
     VS_LOCK_SCOPE(&p->lock);
@@ -51,6 +52,7 @@ int people_link_key(struct people *p, enum link_kind kind, const char *name,
     *ret_caller = caller_of_user(user);
     snprintf(input.purpose, sizeof(input.purpose), "%s", kind == LINK_STREAM ? "stream" : "share");
     snprintf(input.name, sizeof(input.name), "%s", user->name);
+    memcpy(input.id, user->salt, sizeof(input.id));
     if (kind == LINK_STREAM)
         memcpy(input.hash, user->hash, sizeof(input.hash));
     return secret_sign(p->users.link_key, &input, sizeof(input), ret);
@@ -70,12 +72,44 @@ bool people_has_link(struct people *p, const struct http_req *q, const char *pat
 {
     const char *link = http_req_query(q, "link"), *user = http_req_query(q, "user");
     uint8_t key[SECRET_BYTES];
+    struct caller maker;
 
-    return p != NULL && path != NULL && link != NULL &&
-           people_link_key(p, user != NULL ? LINK_STREAM : LINK_SHARE,
-                           user != NULL ? user : http_req_query(q, "by"), key, ret_caller) == 0 &&
-           film_link_is_valid(key, path, link, now_s(), ret_until_s) &&
-           (user != NULL || !is_revoked(p, link));
+    if (p == NULL || path == NULL || link == NULL)
+        return false;
+    if (people_link_key(p, user != NULL ? LINK_STREAM : LINK_SHARE,
+                        user != NULL ? user : http_req_query(q, "by"), key, &maker) < 0)
+        return false;
+    if (!film_link_is_valid(key, path, link, now_s(), ret_until_s) ||
+        (user == NULL && is_revoked(p, link)))
+        return false;
+    snprintf(maker.link.id, sizeof(maker.link.id), "%s", film_link_id(link));
+    snprintf(maker.link.linked_path, sizeof(maker.link.linked_path), "%s", path);
+    *ret_caller = maker;
+    return true;
+}
+
+int people_make_link(struct web *w, enum link_kind kind, const char *name, const char *path,
+                     int64_t until_s, char ret[FILM_LINK_BYTES])
+{
+    VS_AUTO_FD int fd = web_open(w, path, O_PATH);
+    char id[FILE_ID_BYTES], encoded[WEB_PATH_ENCODED_BYTES];
+    uint8_t key[SECRET_BYTES];
+    struct caller maker;
+    int r = fd < 0 ? fd : caller_check_file(fd, R_OK);
+
+    /* Users play their own recordings while these grow. */
+    if (r == 0)
+        r = file_id_get(fd, kind == LINK_SHARE, id);
+    if (r == 0)
+        r = people_link_key(w->people, kind, name, key, &maker);
+    if (r == 0)
+        r = film_link_make(key, path, id, until_s, ret);
+    if (r < 0)
+        return r;
+    web_path_encode(name, encoded);
+    snprintf(ret + strlen(ret), FILM_LINK_BYTES - strlen(ret), "&%s=%.200s",
+             kind == LINK_SHARE ? "by" : "user", encoded);
+    return 0;
 }
 
 void people_with_stream_link(struct http_req *q)
@@ -92,31 +126,27 @@ void people_with_stream_link(struct http_req *q)
 static int make_proof(struct http_req *q, const struct person *who, const char *path,
                       int64_t until_s, char ret[FILM_LINK_BYTES])
 {
-    struct people *p = ((struct web *)http_req_arg(q))->people;
-    const char *signer = who->role != 0 ? who->name : http_req_query(q, "by");
+    const char *by = http_req_query(q, "by");
     char link[FILM_LINK_BYTES], name[WEB_PATH_ENCODED_BYTES];
-    uint8_t key[SECRET_BYTES];
-    struct caller caller;
-    int r = who->role != 0 || (who->film != NULL && strcmp(who->film, path) == 0) ? 0 : -EACCES;
+    int r;
 
-    if (r == 0)
-        r = people_link_key(p, who->role != 0 ? LINK_STREAM : LINK_SHARE, signer, key, &caller);
-    if (r == 0)
-        r = film_link_make(key, path, until_s, link);
-    if (r < 0)
+    if (!people_uses_share_link(q, who)) {
+        r = people_make_link(http_req_arg(q), LINK_STREAM, who->name, path, until_s, link);
+        if (r == 0)
+            snprintf(ret, FILM_LINK_BYTES, "%s", strstr(link, "&link="));
         return r;
-    web_path_encode(signer != NULL ? signer : "", name);
-    snprintf(ret, FILM_LINK_BYTES, "%.128s%s%.256s", strrchr(link, '&'),
-             who->role != 0   ? "&user="
-             : signer != NULL ? "&by="
-                              : "",
-             name);
+    }
+    if (strcmp(who->film, path) != 0)
+        return -EACCES;
+    web_path_encode(by != NULL ? by : "", name);
+    snprintf(ret, FILM_LINK_BYTES, "&link=%.200s%s%.200s", http_req_query(q, "link"),
+             by != NULL ? "&by=" : "", name);
     return 0;
 }
 
-void people_stream_link_run(struct http_req *q)
+static void stream_link_answer(struct web *w, struct http_req *q)
 {
-    struct people *p = ((struct web *)http_req_arg(q))->people;
+    struct people *p = w->people;
     char path[WEB_PATH_BYTES], encoded[WEB_PATH_ENCODED_BYTES], proof[FILM_LINK_BYTES] = "";
     VS_AUTO_FREE char *link = NULL;
     const char *slash;
@@ -128,7 +158,7 @@ void people_stream_link_run(struct http_req *q)
     if (!web_get_path(q, path))
         return;
     people_find(q, &who);
-    until_s = who.role != 0 ? now_s() + STREAM_LINK_VALID_S : who.link_until_s;
+    until_s = people_uses_share_link(q, &who) ? who.link_until_s : now_s() + STREAM_LINK_VALID_S;
     r = p != NULL ? make_proof(q, &who, path, until_s, proof) : 0;
     web_path_encode(path, encoded);
     slash = strrchr(encoded, '/'); /* Players show the last part of the URL as the title. */
@@ -147,4 +177,9 @@ void people_stream_link_run(struct http_req *q)
         vs_json_set_u64(j, "until_s", (uint64_t)until_s);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
+}
+
+void people_stream_link_run(struct http_req *q)
+{
+    web_start_with_link(q, stream_link_answer);
 }

@@ -49,7 +49,7 @@ static void task_run(struct vs_job *job)
     free(t);
 }
 
-void web_start(struct http_req *q, web_fn *fn)
+static void start_as(struct http_req *q, const struct caller *caller, web_fn *fn)
 {
     struct web *w = http_req_arg(q);
     struct web_task *t = malloc(sizeof(*t));
@@ -61,8 +61,22 @@ void web_start(struct http_req *q, web_fn *fn)
         http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
         return;
     }
-    *t = (struct web_task){ .w = w, .q = q, .fn = fn, .caller = people_caller(q) };
+    *t = (struct web_task){ .w = w, .q = q, .fn = fn, .caller = *caller };
     vs_exec_run(w->exec, &t->job, task_run);
+}
+
+void web_start(struct http_req *q, web_fn *fn)
+{
+    const struct caller caller = people_caller(q);
+
+    start_as(q, &caller, fn);
+}
+
+void web_start_with_link(struct http_req *q, web_fn *fn)
+{
+    const struct caller caller = people_caller_with_link(q);
+
+    start_as(q, &caller, fn);
 }
 
 /* Check that the caller can reach the mount by its path. */
@@ -128,7 +142,7 @@ static int open_folder_as_server(const struct web *w)
     return r < 0 ? r : fd;
 }
 
-int web_open_folder(const struct web *w)
+static int open_folder_as_caller(const struct web *w)
 {
     const struct caller *caller = caller_current();
     int r;
@@ -138,6 +152,24 @@ int web_open_folder(const struct web *w)
         return open_folder_as_server(w);
     r = check_mount_point(w);
     return r < 0 ? r : open_folder(w);
+}
+
+int web_open_folder(const struct web *w)
+{
+    const int fd = open_folder_as_caller(w);
+    struct caller caller;
+    int r;
+
+    if (fd < 0 || !caller_has_link(caller_current()))
+        return fd;
+    caller = *caller_current();
+    /* The catalog has locks of its own. */
+    r = linked_file_find(&caller.link, (struct catalog *)&w->catalog, fd);
+    if (r == 0)
+        r = caller_assume(&caller);
+    if (r < 0)
+        close(fd);
+    return r < 0 ? r : fd;
 }
 
 static ssize_t path_of(int fd, char ret[WEB_PATH_BYTES])
@@ -230,7 +262,7 @@ int web_open_no_links(int folder, const char *path, int flags)
     return open_beneath(folder, path, flags, RESOLVE_NO_SYMLINKS);
 }
 
-int web_open_below(int folder, const char *path, int flags)
+int web_open_present(int folder, const char *path, int flags)
 {
     int fd = web_open_no_links(folder, path, flags);
     struct stat st;
@@ -243,6 +275,13 @@ int web_open_below(int folder, const char *path, int flags)
         return -EXDEV;
     }
     return fd;
+}
+
+int web_open_below(int folder, const char *path, int flags)
+{
+    if (caller_has_link(caller_current()))
+        return linked_file_open(&caller_current()->link, folder, path, flags);
+    return web_open_present(folder, path, flags);
 }
 
 int web_read_all(int fd, struct vs_buf *ret)
@@ -315,6 +354,12 @@ bool web_get_path(struct http_req *q, char ret[WEB_PATH_BYTES])
 
 void web_reply_error(struct http_req *q, int err, const char *path)
 {
+    if (err == -ENOENT && caller_has_link(caller_current())) {
+        http_reply_error(q, 404, "missing",
+                         "'%.300s' is no longer shared; ask whoever sent the link for a new one.",
+                         path);
+        return;
+    }
     switch (err) {
     case -ENOENT:
     case -ENOTDIR:

@@ -368,6 +368,8 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
     if (known != NULL)
         memcpy(user.unix_user, known->unix_user, sizeof(user.unix_user));
     vs_rand_system(user.salt, sizeof(user.salt));
+    if (known != NULL)
+        memcpy(user.salt, known->salt, USER_ID_BYTES);
     r = secret_hash(password, user.salt, &user.cost, user.hash);
     if (r == 0 && known != NULL)
         *known = user;

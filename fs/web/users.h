@@ -18,6 +18,9 @@
 #define USERS_MAX        1000
 #define USERS_PATH_BYTES 4096
 #define USER_NAME_BYTES  65
+/* The first bytes of a salt stay when the password changes. They tell an account from an earlier
+ * one of the same name. */
+#define USER_ID_BYTES    8
 
 /* What somebody may do. Each role may do what those before it may. */
 enum user_role {

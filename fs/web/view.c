@@ -319,7 +319,7 @@ static void view_begin(struct http_req *q, bool describes_only)
         return;
     }
     v->web = http_req_arg(q);
-    v->caller = people_caller(q);
+    v->caller = people_caller_with_link(q);
     v->from_ms = (uint32_t)from_s * 1000;
     v->audio = (uint32_t)audio;
     v->describes_only = describes_only;

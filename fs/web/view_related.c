@@ -86,7 +86,7 @@ static void visit_season(struct search *s, const struct dirent *e)
 /* `dir` is "" or ends in a slash, here and below. */
 static int scan(int folder, const char *dir, struct search *s, visit_fn *visit)
 {
-    int fd = web_open_below(folder, dir, O_RDONLY | O_DIRECTORY);
+    int fd = web_open_present(folder, dir, O_RDONLY | O_DIRECTORY);
     DIR *d = fd >= 0 ? fdopendir(fd) : NULL;
     const struct dirent *e;
 
@@ -150,7 +150,8 @@ static int compare_names(const void *a, const void *b)
     return name_order(a, b);
 }
 
-static struct vs_json *subtitles_json(const char *dir, struct search *s, bool is_user)
+/* `video` is the path by which the caller knows it. */
+static struct vs_json *subtitles_json(const char *video, struct search *s, bool is_user)
 {
     struct vs_json *all = vs_json_array();
 
@@ -163,7 +164,7 @@ static struct vs_json *subtitles_json(const char *dir, struct search *s, bool is
 
         for (size_t n = 0; n < s->longer.count; n++)
             is_offered = is_offered && !sidecar_matches(s->longer.v[n], name);
-        if (!is_offered || !join(dir, name, "", path))
+        if (!is_offered || !sidecar_follow(s->name, video, name, path, sizeof(path)))
             continue;
         /* The tags, behind one character that stands in for the video's name. */
         sidecar_language(name + sidecar_stem_bytes(s->name) - 1, language);
@@ -178,21 +179,24 @@ static void related_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
     char path[WEB_PATH_BYTES], dir[WEB_PATH_BYTES], next[WEB_PATH_BYTES];
-    bool is_user = people_is_user(q);
+    const struct caller *caller = caller_current();
+    const bool is_user = !caller_has_link(caller);
     struct search s = { .name = NULL };
     struct vs_json *j;
     int r;
 
     if (!web_get_path(q, path))
         return;
-    s.name = split(path, dir);
+    if (!is_user) /* It may have asked about a subtitle file. */
+        memcpy(path, caller->link.linked_path, sizeof(path));
+    s.name = split(is_user ? path : caller->link.present_path, dir);
     r = folder < 0 ? folder : path[0] == '\0' ? -EISDIR : scan(folder, dir, &s, visit_file);
     if (r < 0) {
         web_reply_error(q, r, path);
         return;
     }
     j = vs_json_object();
-    vs_json_set(j, "subtitles", subtitles_json(dir, &s, is_user));
+    vs_json_set(j, "subtitles", subtitles_json(path, &s, is_user));
     if (is_user &&
         (s.next[0] != '\0' ? join(dir, s.next, "", next) : find_in_next_season(folder, dir, next)))
         vs_json_set(j, "next", file_json(next));
@@ -202,5 +206,5 @@ static void related_answer(struct web *w, struct http_req *q)
 
 void view_related_run(struct http_req *q)
 {
-    web_start(q, related_answer);
+    web_start_with_link(q, related_answer);
 }

@@ -216,7 +216,7 @@ static bool read_query(struct http_req *q, struct extraction *e)
         return false;
     }
     e->q = q;
-    e->caller = people_caller(q);
+    e->caller = people_caller_with_link(q);
     e->request = (struct cutter_view){ .from_ms = (uint32_t)from_s * 1000,
                                        .to_ms = (uint32_t)to_s * 1000,
                                        .stream = (uint32_t)track,

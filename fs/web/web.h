@@ -51,6 +51,8 @@ typedef void web_fn(struct web *w, struct http_req *q);
 /* Run `fn` on the executor, with the file permissions of whoever sent `q` (fs/web/caller.h). With
  * too many requests `q` is answered with 503. */
 void web_start(struct http_req *q, web_fn *fn);
+/* The same for a route that only reads one file, which a link can allow. */
+void web_start_with_link(struct http_req *q, web_fn *fn);
 /* Define NAME_run(), a route's `run` that starts NAME_answer(). */
 #define WEB_RUN(name)                                                                              \
     static void name##_run(struct http_req *q)                                                     \
@@ -74,6 +76,9 @@ int web_open_mount_point(const struct web *w);
  * that descriptor, which the caller closes. */
 int web_open_folder(const struct web *w);
 int web_open_below(int folder, const char *path, int flags);
+/* For the holder of a link, web_open_below() takes the paths of fs/web/linked_file.h. This takes
+ * those of the library. */
+int web_open_present(int folder, const char *path, int flags);
 /* The same, but any symbolic link in the path gives -ELOOP. */
 int web_open_no_links(int folder, const char *path, int flags);
 /* Check the caller's `access` to a file, as access(2) does. `fd` may have O_PATH, which wakes no

@@ -355,7 +355,8 @@ def accounts(b):
     form_opens(b, "Revoke")
     confirm(b)
     shows(b, "#settings", "There are none")
-    check("a revoked link", url, status(url) == status(url[:-64] + url[-64:].upper()) == 401)
+    signature = link.split("-")[1]
+    check("a revoked link", url, status(url) == status(url.replace(signature, signature.upper())) == 401)
     press(b, "#add-user")
     form_opens(b, "Add a user")
     b.keys("carl" + TAB + "battery staple" + TAB + TAB + "nobody" + ENTER)

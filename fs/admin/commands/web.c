@@ -17,6 +17,7 @@
 #include "fs/web/link_list.h"
 #include "fs/web/server.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -192,7 +193,11 @@ int cli_web_user_change(struct cli_args *a)
     }
     if (change == set_role && !parse_role(a->rest[1], &c.role))
         return 1;
-    return users_change(users_file(a, usual), why, change, &c) < 0 ? cli_fail("%s", why) : 0;
+    if (users_change(users_file(a, usual), why, change, &c) < 0)
+        return cli_fail("%s", why);
+    if (change == remove_user) /* If they stay listed, they still do not work. */
+        (void)link_list_forget_user(users_file(a, usual), c.name);
+    return 0;
 }
 
 /* ---- links ---- */
@@ -209,7 +214,8 @@ static int new_key(struct users *u, void *arg, char why[VS_WHY_BYTES])
 static int print_link(const struct cli_args *a, const char *file, int64_t seconds)
 {
     VS_AUTO_FREE char *film = realpath(a->rest[0], NULL);
-    char mount[CLI_PATH_BYTES], link[FILM_LINK_BYTES], why[VS_WHY_BYTES];
+    char mount[CLI_PATH_BYTES], link[FILM_LINK_BYTES], id[FILE_ID_BYTES], why[VS_WHY_BYTES];
+    VS_AUTO_FD int fd = film != NULL ? open(film, O_PATH | O_CLOEXEC) : -1;
     int64_t until_s = vs_real_ns(&vs_clock_system) / VS_NS_PER_S + seconds;
     const char *at = a->at != NULL ? a->at : "";
     size_t at_len = strlen(at);
@@ -217,13 +223,18 @@ static int print_link(const struct cli_args *a, const char *file, int64_t second
     struct stat st;
     int r;
 
-    if (film == NULL || stat(film, &st) < 0)
+    if (fd < 0 || fstat(fd, &st) < 0)
         return cli_fail("%s: %s", a->rest[0], strerror(errno));
     if (!S_ISREG(st.st_mode) || !cli_mount_of(film, mount))
         return cli_fail("%s: not a file in a V-Stack mount", a->rest[0]);
+    r = file_id_get(fd, true, id);
+    if (r == -EBUSY)
+        return cli_fail("%s is being written; share it when it is complete", a->rest[0]);
+    if (r < 0)
+        return cli_fail("%s: %s", a->rest[0], vs_err_text(r));
     r = users_load(file, &u, why);
     if (r == 0) {
-        r = film_link_make(u.link_key, film + strlen(mount) + 1, until_s, link);
+        r = film_link_make(u.link_key, film + strlen(mount) + 1, id, until_s, link);
         if (r < 0)
             vs_why_printf(why, "cannot create the link: %s", vs_err_text(r));
     }

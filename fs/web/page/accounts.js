@@ -58,7 +58,7 @@ const rowButton = (verb, name, action) => button(verb, action, { attributes: { "
 
 /** @param {User} user */
 const removeUser = ({ name }) => change({ title: `Remove ${name}?`, verb: "Remove", isDangerous: true,
-  content: ["The user is signed out at once. Their files stay."], submit: () => post("/api/users", { name, remove: true }) });
+  content: ["The user is signed out at once. Their share links stop working, and their files stay."], submit: () => post("/api/users", { name, remove: true }) });
 
 /** @param {User} user
  * @param {User[]} users */

@@ -33,6 +33,10 @@ function route() {
 }
 
 function show(hash) {
+  if (linked && hash && may("watch")) { // With the link, its path means the shared file, whatever has that name now.
+    location.replace(`/${location.hash}`);
+    return;
+  }
   const isStorage = hash === "storage";
   const isRefresh = hash === shown;
   const isSettings = hash === "settings" && hasSettings;
@@ -101,7 +105,7 @@ if (me.read_only) document.getElementById("go-storage").hidden = true;
 else if (may("administer")) watchHealth();
 if (may("watch")) loadTopFolders();
 document.getElementById("go-settings").hidden = !hasSettings;
-if (me.name && may("administer")) {
+if (me.name && may("administer") && !linked) {
   share.hidden = false;
   share.addEventListener("click", () => shareVideo(currentPath()));
   allowSharing();

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The web interface gives nobody more than the mount would: local users without sign-in, web users who are tied to
-# Unix users, the holders of their links, and the visitors of a server that is not root.
+# Unix users or are guests, the holders of their links, and the visitors of a server that is not root.
 . "$(dirname "$0")/../lib.sh"
 [ "$(id -u)" -eq 0 ] || skip "needs root, to act as other users"
 command -v setfacl >/dev/null || skip "there is no setfacl"
@@ -12,6 +12,7 @@ get() { # get PATH [CURL ARGUMENT...]: as the local user $who, with the cookie i
 }
 status_of() { get "$1" -o /dev/null -w '%{http_code}' "${@:2}"; }
 names() { get "$1" | jq -r '[.entries[].path] | sort | join(" ")'; }
+sign_in() { cookie=$(get /sign-in -D - -o /dev/null -d "{\"name\":\"$1\",\"password\":\"correct horse\"}" | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p'); }
 serve() { # serve USER ARGUMENT...: sets $url
     rm -f "$WORK/ready"
     setpriv --reuid "$1" --regid "$(id -g "$1")" --clear-groups --pdeathsig KILL -- \
@@ -113,7 +114,7 @@ vs_refused "no Unix user 'no-such-user'" web-user unix anna no-such-user --web-u
 "$VSTACKFS" web-user add anna --web-users "$users" <<<'correct horse'
 equal "a new password keeps the tie" "$("$VSTACKFS" web-user list --json --web-users "$users" | jq -r '.[0].unix_user')" games
 serve root --web-users "$users"
-cookie=$(get /sign-in -D - -o /dev/null -d '{"name":"anna","password":"correct horse"}' | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
+sign_in anna
 reads_nothing_private "a tied user"
 equal "a tied administrator unties herself" "$(status_of /api/users -d '{"name":"x","password":"correct horse"}')" 403
 equal "an upload through a symbolic link" "$(get "/upload?path=Kids/New/a.txt" -d text | jq -r .path)" Shared/New/a.txt
@@ -123,26 +124,73 @@ equal "what the group may change" "$(cd "$MNT/Shared" && stat -c '%U:%G %A' New/
 equal "an upload to a folder that is not shared" "$(get "/upload?path=top.txt" -d text | jq -r .path) $(stat -c %a "$MNT/top.txt")" "top.txt 644"
 
 equal "a link to a private file" "$(status_of "/api/link?path=private.mp4" -d '')" 403
-stream=$(get "/api/stream-link?path=private.mp4" -d '' | jq -r .link)
+equal "a stream link to a private file" "$(status_of "/api/stream-link?path=private.mp4" -d '')" 403
 link=$(get "/api/link?path=Shared/New/a.txt" -d '' | jq -r .link)
 link=${link#*\?} cookie=
-equal "a stream link to a private file" "$(status_of "$stream")" 403
 equal "a link" "$(get "/file?path=Shared/New/a.txt&$link")" text
 equal "its stream link" "$(get "$(get "/api/stream-link?path=Shared/New/a.txt&$link" -d '' | jq -r .link)")" text
 equal "a link without its user" "$(status_of "/file?path=Shared/New/a.txt&${link%&by=*}")" 401
 ln -sf ../../private.mp4 "$MNT/Shared/New/a.txt"
-equal "a link whose file now leads to a private one" "$(status_of "/file?path=Shared/New/a.txt&$link")" 403
+equal "a link whose file now leads to a private one" "$(status_of "/file?path=Shared/New/a.txt&$link")" 404
+
+# ---- a web user who is neither tied nor an administrator -------------------------------------------
+
+is_guest() { # The library has the group root.
+    reads_nothing_private "$1"
+    install -m 640 -o man -g root "$film" "$MNT/Open/root.mp4"
+    install -m 640 -o man -g games "$film" "$MNT/Open/group.mp4"
+    equal "$1: the groups" "$(status_of "/file?path=Open/root.mp4") $(status_of "/file?path=Open/group.mp4")" "403 403"
+    equal "$1: an upload without the group" "$(status_of "/upload?path=g.txt" -d text) $(status_of "/api/folder?path=Shared/G" -d '')" "403 403"
+    chgrp games "$MNT"
+    equal "$1: the library's group" "$(status_of "/file?path=Open/group.mp4&view=g") $(status_of "/view/info?path=Open/group.mp4")" "200 200"
+    chmod 600 "$MNT/Open/group.mp4"
+    equal "$1: a player after chmod" "$(status_of "/file?path=Open/group.mp4&view=g")" 403
+    get "/file/end?view=g" -d ''
+    for name in 1 2; do
+        equal "$1: an upload" "$(get "/upload?path=Shared/G/$name.txt" -d text | jq -r .path)" "Shared/G/$name.txt"
+    done
+    equal "$1: its owner" "$(stat -c %U:%G "$MNT/Shared/G/2.txt")" "$2"
+    equal "$1: changes elsewhere" "$(status_of "/upload?path=Open/g.txt" -d text) $(status_of "/api/folder?path=Open/G" -d '')" "403 403"
+    for path in /api/status /api/live /api/inbox /api/trash "/file?path=.vstack/snapshots/now/private.mp4"; do
+        equal "$1: $path" "$(status_of "$path")" 403
+    done
+    chgrp root "$MNT"
+    rm -r "$MNT/Shared/G" "$MNT"/Open/{root,group}.mp4
+    [ ! -d "$MNT/inbox/Shared" ] || rm -r "$MNT/inbox/Shared"
+}
+
+rm -r "$MNT/Shared/New"
+mv "$MNT/top.txt" "$MNT/.top.txt"
+"$VSTACKFS" web-user add ben --role upload --web-users "$users" <<<'correct horse'
+vs_refused "only an administrator can act as root" web-user unix ben root --web-users "$users"
+sign_in ben
+is_guest "a guest" nobody:games
+"$VSTACKFS" web-user role ben administer --web-users "$users"
+"$VSTACKFS" web-user unix ben root --web-users "$users"
+equal "an administrator" "$(status_of "/file?path=private.mp4")" 200
+"$VSTACKFS" web-user role ben upload --web-users "$users"
+equal "a former administrator" "$(status_of "/file?path=private.mp4")" 403
+install -D -m 600 -o man "$users" "$WORK/of-man/users"
+
+mkdir -m 700 "$MNT/Swap"
+touch "$MNT/Swap/confidential.txt"
+equal "a search" "$(names "/api/search?q=confidential")" ""
+rm "$MNT/Swap/confidential.txt"
+chmod 755 "$MNT/Swap"
+equal "a stale index" "$(names "/api/search?q=confidential&cached=1")" ""
+mv "$MNT/.top.txt" "$MNT/top.txt"
+cookie=
 
 # ---- the released format of a tie ------------------------------------------------------------------
 
 install -m 600 "$ROOT/tests/released/7602190b/web-users" "$users"
-cookie=$(get /sign-in -D - -o /dev/null -d '{"name":"anna","password":"correct horse"}' | sed -n 's/^Set-Cookie: \([^;]*\).*/\1/p')
+sign_in anna
 equal "the released user's files" "$(status_of "/file?path=top.txt") $(status_of "/file?path=private.mp4")" "200 403"
 cookie=
 
 # ---- a server that cannot change its user ----------------------------------------------------------
 
-rm -r "$MNT/Shared/New" "$MNT/top.txt"
+rm "$MNT/top.txt"
 serve man --web-manage
 who="man"
 get "/file?path=private.mp4&view=v" | cmp - "$film"
@@ -151,6 +199,14 @@ reads_nothing_private "a visitor of an unprivileged server"
 set_acls
 follows_acls "a visitor of an unprivileged server"
 equal "a visitor's change" "$(status_of "/api/delete?path=Closed/secret.mp4" -d '') $(status_of "/upload?path=a.txt" -d text)" "403 403"
+equal "a visitor's reports" "$(status_of /api/status) $(status_of /api/live) $(status_of /api/inbox) $(get /api/me | jq .read_only)" "403 403 403 true"
+equal "a visitor's snapshot" "$(status_of "/file?path=.vstack/snapshots/now/Open/no-secret.mp4")" 403
 get "/file/end?view=v" -d ""
+
+rm -r "$MNT/Acl"
+chown man "$MNT"/{Open,Shared,inbox} "$WORK/of-man"
+serve man --web-users "$WORK/of-man/users"
+sign_in ben
+is_guest "a guest of an unprivileged server" man:games
 vs_umount
 echo "ok"

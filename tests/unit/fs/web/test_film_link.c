@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#define ID "2a-1700000000.000000001-4"
+
 static const uint8_t key[SECRET_BYTES] = "one", other_key[SECRET_BYTES] = "two";
 
 static void a_link_is_for_one_film_key_and_time(void **state)
@@ -17,7 +19,7 @@ static void a_link_is_for_one_film_key_and_time(void **state)
     int64_t until = 0;
 
     (void)state;
-    assert_int_equal(film_link_make(key, "Series/It's 100% & #1?.mkv", 1000, text), 0);
+    assert_int_equal(film_link_make(key, "Series/It's 100% & #1?.mkv", ID, 1000, text), 0);
     link = strstr(text, "&link=");
     assert_non_null(link);
     *link = '\0';
@@ -31,8 +33,23 @@ static void a_link_is_for_one_film_key_and_time(void **state)
     /* Nobody can make it last longer. */
     snprintf(changed, sizeof(changed), "9%s", link);
     assert_false(film_link_is_valid(key, "Series/It's 100% & #1?.mkv", changed, 999, &until));
+    assert_string_equal(film_link_id(link), ID);
+    /* Nor lead it to another file or version, or to any version. */
+    snprintf(changed, sizeof(changed), "%.*s", (int)strlen(link) - 2, link);
+    assert_false(film_link_is_valid(key, "Series/It's 100% & #1?.mkv", changed, 999, &until));
     link[strlen(link) - 1] ^= 1;
     assert_false(film_link_is_valid(key, "Series/It's 100% & #1?.mkv", link, 999, &until));
+}
+
+/* Links outlive an upgrade. The signature is from Python's hmac. */
+static void the_format_of_a_link_stays(void **state)
+{
+    int64_t until;
+
+    (void)state;
+    assert_true(film_link_is_valid(
+        key, "a.mkv", "1000-2cf950d173885fc776c781d1ee13095e2b227102ca3f790dea6a44b69b7e7833-" ID,
+        999, &until));
 }
 
 static void nonsense_is_no_link(void **state)
@@ -48,11 +65,11 @@ static void nonsense_is_no_link(void **state)
         assert_false(film_link_is_valid(key, "a", links[i], 0, &until));
     memset(path, '%', sizeof(path));
     path[4095] = '\0';
-    assert_int_equal(film_link_make(key, path, INT64_MAX, text), 0);
+    assert_int_equal(film_link_make(key, path, ID, INT64_MAX, text), 0);
     assert_true(film_link_is_valid(key, path, strstr(text, "&link=") + 6, 0, &until));
     path[4095] = 'a';
     path[4096] = '\0';
-    assert_int_equal(film_link_make(key, path, 1, text), -ENAMETOOLONG);
+    assert_int_equal(film_link_make(key, path, ID, 1, text), -ENAMETOOLONG);
 }
 
 static void subtitles_belong_to_their_film(void **state)
@@ -98,6 +115,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_link_is_for_one_film_key_and_time),
+        cmocka_unit_test(the_format_of_a_link_stays),
         cmocka_unit_test(nonsense_is_no_link),
         cmocka_unit_test(subtitles_belong_to_their_film),
         cmocka_unit_test(times_are_hours_or_days),

@@ -221,12 +221,12 @@ static void a_link_opens_its_film_and_nothing_else(void **state)
     uint8_t key[SECRET_BYTES];
 
     assert_int_equal(vs_hex_bytes(KEY, key, sizeof(key)), 0);
-    assert_int_equal(film_link_make(key, "a/Film.mkv", now_s + 3600, link), 0);
+    assert_int_equal(film_link_make(key, "a/Film.mkv", "1-2", now_s + 3600, link), 0);
     for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         snprintf(target, sizeof(target), "%s&%s", cases[i].target, link + 2);
         assert_int_equal(get(r, target), cases[i].status);
     }
-    assert_int_equal(film_link_make(key, "a/Film.mkv", now_s, link), 0);
+    assert_int_equal(film_link_make(key, "a/Film.mkv", "1-2", now_s, link), 0);
     snprintf(target, sizeof(target), "/film?path=a/Film.mkv&%s", link + 2);
     assert_int_equal(get(r, target), 401);
 }

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <string.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -83,6 +84,8 @@ static void a_link_needs_a_film_and_a_time(void **state)
     const char *file = cli_rig_path(r, "users"), *film = cli_rig_path(r, "film.mkv");
 
     cli_rig_write(r, "film.mkv", "film");
+    assert_int_equal(setxattr(film, "user.vstack.created", "1.5", 3, 0), 0);
+    assert_int_equal(setxattr(film, "user.vstack.identity", "1-2-3-4", 7, 0), 0);
     assert_int_equal(RUN(r, "web-link", film, "--web-users", file), 1); /* There are no users. */
     assert_int_equal(RUN(r, "web-link", "--end-all", "--web-users", file), 0);
     assert_int_equal(RUN(r, "web-link", film, "--at", "http://nas:80/", "--web-users", file), 0);
