@@ -1,6 +1,7 @@
 /* sandbox: confines the web server to the library, its listening socket and its helper.
  *
- * It keeps uid 0 and four capabilities, to take each user's file permissions. Four walls remain:
+ * It keeps uid 0 and five capabilities, to take each user's file permissions, and to keep the owner
+ * of a replaced file. Four walls remain:
  *
  *   root directory  /proc/self/fd, so no path leads outside. Landlock alone would still let root
  *                   set the ACL of any file, and before Linux 6.2 truncate it.

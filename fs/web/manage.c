@@ -12,6 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "fs/web/replacement.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include <dirent.h>
@@ -206,14 +207,32 @@ static unsigned move_sidecars(const struct names *all, const struct target *from
             fstatat(from->dir, all->v[i], &st, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(st.st_mode))
             continue;
         owner = owner_stem_bytes(all, from->name, all->v[i]);
-        snprintf(name, sizeof(name), "%.*s%s", (int)sidecar_stem_bytes(to->name), to->name,
-                 all->v[i] + stem);
+        (void)sidecar_follow(from->name, to->name, all->v[i], name, sizeof(name)); /* It fits. */
         if (owner < stem)
             left += renameat2(from->dir, all->v[i], to->dir, name, RENAME_NOREPLACE) < 0;
         else if (owner == stem && is_video)
             left++;
     }
     return left;
+}
+
+/* Limit the permissions of a file to those of the file that it is about to replace, if any. */
+static int prepare_to_replace(const struct target *from, const struct target *to)
+{
+    VS_AUTO_FD int replaced = web_open_no_links(to->dir, to->name, O_PATH | O_NOFOLLOW);
+    VS_AUTO_FD int fd = -1;
+    struct stat st;
+
+    if (replaced < 0)
+        return replaced == -ENOENT ? 0 : replaced;
+    if (fstat(replaced, &st) < 0)
+        return -errno;
+    if (!S_ISREG(st.st_mode))
+        return 0;
+    if (web_check_access(from->dir, W_OK) == -EACCES || web_check_access(to->dir, W_OK) == -EACCES)
+        return -EACCES; /* The move would fail, and leave the file changed. */
+    fd = web_open_no_links(from->dir, from->name, O_RDONLY | O_NONBLOCK);
+    return fd < 0 ? fd : replacement_prepare(fd, replaced);
 }
 
 static void move_answer(struct web *w, struct http_req *q)
@@ -240,6 +259,11 @@ static void move_answer(struct web *w, struct http_req *q)
     }
     if (replaces && !may_remove(w, q, &to))
         return;
+    r = replaces ? prepare_to_replace(&from, &to) : 0;
+    if (r < 0) {
+        reply_failure(q, r, to.path);
+        return;
+    }
     if (renameat2(from.dir, from.name, to.dir, to.name, replaces ? 0 : RENAME_NOREPLACE) < 0) {
         if (errno == EINVAL)
             http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from.path);

@@ -36,7 +36,7 @@ struct web_upload {
     const struct web *web;
     struct caller owner; /* Each job assumes it. After a failure, no path can be opened. */
     char id[WEB_UPLOAD_ID_BYTES];
-    char path[WEB_PATH_BYTES];
+    char path[WEB_PATH_BYTES], replaced[WEB_PATH_BYTES];
     int64_t modified_ms;
     struct web_upload_result
         result; /* set before the phase becomes WEB_UPLOAD_STORED or WEB_UPLOAD_REFUSED */
@@ -65,7 +65,9 @@ static int64_t now_ns(void)
 
 static struct web_upload_place place_of(const struct web_upload *u)
 {
-    return (struct web_upload_place){ .web = u->web, .path = u->path, .id = u->id };
+    return (struct web_upload_place){
+        .web = u->web, .path = u->path, .id = u->id, .replaced = u->replaced
+    };
 }
 
 /* ---- the uploads ---- */
@@ -222,8 +224,8 @@ static struct web_upload *make(const struct web *w, const char *path, const char
     return u;
 }
 
-int web_upload_new(const struct web *w, const char *path, const char *id, uint64_t size,
-                   int64_t modified_ms, struct web_upload **ret)
+int web_upload_new(const struct web *w, const char *path, const char *replaced, const char *id,
+                   uint64_t size, int64_t modified_ms, struct web_upload **ret)
 {
     struct web_upload *u;
     int r;
@@ -245,6 +247,7 @@ int web_upload_new(const struct web *w, const char *path, const char *id, uint64
         u = make(w, path, id, size, modified_ms);
         if (u == NULL)
             return -ENOMEM;
+        snprintf(u->replaced, sizeof(u->replaced), "%s", replaced);
         vs_list_add_tail(&all.list, &u->link);
         all.count++;
     }

@@ -30,10 +30,11 @@ struct web_upload_view {
 
 /* Begin an upload of `size` bytes. With the id of an earlier one, whose file this process may have
  * forgotten, it goes on where that ends; NULL makes a new id. `modified_ms` is the film's time of
- * change since 1970; negative: now. It belongs to caller_current(). The caller gets a reference.
- * -EBUSY: there are too many uploads; -EEXIST: the id belongs to another file; -ENOMEM, -EAGAIN. */
-int web_upload_new(const struct web *w, const char *path, const char *id, uint64_t size,
-                   int64_t modified_ms, struct web_upload **ret);
+ * change since 1970; negative: now. It gets no more permissions than the file `replaced`, unless
+ * that is "". It belongs to caller_current(). The caller gets a reference. -EBUSY: there are too
+ * many uploads; -EEXIST: the id belongs to another file; -ENOMEM, -EAGAIN. */
+int web_upload_new(const struct web *w, const char *path, const char *replaced, const char *id,
+                   uint64_t size, int64_t modified_ms, struct web_upload **ret);
 /* Return an upload with a reference, or NULL. While there are references it is neither closed nor
  * removed. */
 struct web_upload *web_upload_get(const char *id, const struct caller *owner);

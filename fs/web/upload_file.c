@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inbox/rules.h"
+#include "fs/web/replacement.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -144,12 +145,24 @@ static int folder_make(const struct web_upload_place *p, mode_t mode)
 
 /* ---- the unfinished file ---- */
 
+/* The new version of a private file is private from its first byte. */
+static int limit_to_replaced(const struct web_upload_place *p, int fd)
+{
+    VS_AUTO_FD int replaced = web_open(p->web, p->replaced, O_PATH);
+    struct stat st;
+    const int r = replaced < 0 ? replaced : web_check_file(replaced, &st);
+
+    if (r == -ENOENT || r == -EISDIR)
+        return 0;
+    return r < 0 ? r : replacement_prepare(fd, replaced);
+}
+
 int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
 {
     char part[NS_NAME_BYTES_MAX + 1];
     mode_t mode = new_mode(p);
     VS_AUTO_FD int dir = folder_make(p, mode);
-    int fd;
+    int fd, r;
 
     if (dir < 0)
         return dir;
@@ -159,6 +172,11 @@ int web_upload_file_open(const struct web_upload_place *p, uint64_t *ret_bytes)
     fd = openat(dir, part, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, mode & 0666);
     if (fd < 0)
         return -errno;
+    r = p->replaced[0] != '\0' ? limit_to_replaced(p, fd) : 0;
+    if (r < 0) {
+        close(fd);
+        return r;
+    }
     *ret_bytes = (uint64_t)lseek(fd, 0, SEEK_END);
     return fd;
 }

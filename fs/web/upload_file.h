@@ -19,6 +19,7 @@ struct web_upload_place {
     const struct web *web;
     const char *path; /* FOLDER/NAME */
     const char *id;
+    const char *replaced; /* the file whose place it is to take later, or "" */
 };
 
 /* Replace the symbolic links in the folders of `path`, which the inbox would not follow. -EACCES:

@@ -181,17 +181,34 @@ static void post_begin(struct http_req *q)
         people_who_upload(q);
 }
 
+/* False: the request was answered. */
+static bool get_replaced_path(struct http_req *q, char ret[WEB_PATH_BYTES])
+{
+    const char *text = http_req_query(q, "replaces");
+
+    ret[0] = '\0';
+    if (text == NULL)
+        return true;
+    if (!people_manages(q))
+        http_reply_error(q, 403, "denied", "Only who may manage files can replace one.");
+    else if (web_path_check(text, ret) < 0)
+        http_reply_error(q, 400, "path", "replaces must be a path in the library.");
+    else
+        return true;
+    return false;
+}
+
 static void post_answer(struct web *w, struct http_req *q)
 {
     const char *id = http_req_query(q, "id"), *modified = http_req_query(q, "modified");
     uint64_t size = http_req_body_bytes(q), modified_ms = 0;
-    char path[WEB_PATH_BYTES];
+    char path[WEB_PATH_BYTES], replaced[WEB_PATH_BYTES];
     struct web_upload *u;
     const void *bytes;
     size_t len;
     int r;
 
-    if (!get_film_path(q, path) ||
+    if (!get_film_path(q, path) || !get_replaced_path(q, replaced) ||
         ((size == 0 || http_req_query(q, "size") != NULL) && !get_number(q, "size", &size)) ||
         (modified != NULL && !get_number(q, "modified", &modified_ms)))
         return;
@@ -204,7 +221,8 @@ static void post_answer(struct web *w, struct http_req *q)
         http_reply_error(q, 403, "denied", "You have no permission to add '%.300s'.", path);
         return;
     }
-    r = web_upload_new(w, path, id, size, modified != NULL ? (int64_t)modified_ms : -1, &u);
+    r = web_upload_new(w, path, replaced, id, size, modified != NULL ? (int64_t)modified_ms : -1,
+                       &u);
     if (r < 0) {
         http_reply_error(q, r == -EEXIST ? 409 : 503, r == -EEXIST ? "id" : "busy",
                          r == -EEXIST

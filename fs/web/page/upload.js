@@ -71,7 +71,8 @@ async function begin(upload) {
   const path = isRenamed ? upload.path + REPLACEMENT_SUFFIX : upload.path;
   const query = new URLSearchParams({ size: file.size, modified: Math.max(0, file.lastModified) });
   if (upload.id) query.set("id", upload.id);
-  const answer = await post(upload, `/upload?path=${encodePath(path)}&${query}`, null);
+  const replaces = upload.choice === "replace" ? `&replaces=${encodePath(upload.path)}` : "";
+  const answer = await post(upload, `/upload?path=${encodePath(path)}${replaces}&${query}`, null);
   upload.id = answer.id;
   remember(upload);
   return answer;

@@ -20,7 +20,7 @@ probe() {
     await "$PATIENCE_S" grep -q 'ready on' "$log"
     equal "the listing" "$(curl -sS --noproxy '*' "http://$(sed -n 's/.*ready on //p' "$log")/api/list" | jq -r '.entries[].name')" note
     equal "capabilities and seccomp of all threads" "$(grep -hE '^(CapPrm|NoNewPrivs|Seccomp):' /proc/$server/task/*/status | sort -u | xargs)" \
-        'CapPrm: 00000000000000ca NoNewPrivs: 1 Seccomp: 2'
+        'CapPrm: 00000000000000cb NoNewPrivs: 1 Seccomp: 2'
     kill $server
     wait $server || :
     cat "$log"
