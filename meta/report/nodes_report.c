@@ -110,6 +110,8 @@ static bool copy_node(const struct vs_json *from, struct vs_json *to)
     (void)vs_json_get_bool(from, "writable", &is_writable);
     copy_error(from, to);
     copy_condition(from, to);
+    if (vs_json_get(from, "scrub_overdue") != NULL)
+        vs_json_set_bool(to, "scrub_overdue", true);
     if (!has_reported)
         vs_json_set_bool(to, "unheard", true);
     else if (!is_writable)

@@ -71,7 +71,7 @@ struct verdict_facts {
     /* ---- the nodes ---- */
     /* An array as in meta/report/nodes_report.h. These members are used: id, state, path or
      * address, why, error (of a request, unresolved), device, model, serial, warning, and data,
-     * and the flags bucket, full, hung, marked_removed, unwritable and unheard. */
+     * and the flags bucket, full, hung, marked_removed, scrub_overdue, unwritable and unheard. */
     const struct vs_json *nodes;
     bool uploads_fail;     /* too few failure domains accept new data */
     bool is_out_of_space;  /* Failure domains or machines leave little of the free space usable. */

@@ -177,6 +177,24 @@ void verdict_rule_disk_failing(const struct verdict_facts *f, struct problem_lis
             report_failing_disk(f, p, n);
 }
 
+void verdict_rule_scrub_overdue(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct verdict_group overdue = verdict_nodes_with(f, "scrub_overdue");
+
+    if (overdue.count == 0 || p->state == VERDICT_DOWN)
+        return;
+    verdict_begin_node_fault(f, p, "scrub_overdue", &overdue, "long overdue for a scrub");
+    problem_add_consequence(p, "Damage may go unnoticed until too much of it has added up");
+    if (vs_json_get(overdue.node, "scrub_needs_s") != NULL)
+        problem_add_remedy(p, "If you have set --scrub-rate, raise it.");
+    problem_add_remedy(p, "Leave the machine on until this command returns%s:",
+                       f->mountpoint != NULL ? "" : " where the library is mounted");
+    problem_add_command(p, "vstackfs scrub --wait");
+    if (overdue.count == 1)
+        problem_add_command(p, " %s", overdue.first);
+    verdict_add_mount_option(f, p);
+}
+
 /* ---- space ---- */
 
 static uint64_t size_of(const struct vs_json *node)

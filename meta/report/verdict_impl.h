@@ -93,7 +93,8 @@ verdict_rule_fn verdict_rule_metadata_old, verdict_rule_metadata_unconfirmed,
 
 verdict_rule_fn verdict_rule_node_hung, verdict_rule_node_down, verdict_rule_node_error,
     verdict_rule_node_read_only, verdict_rule_node_silent, verdict_rule_disk_failing,
-    verdict_rule_node_full, verdict_rule_too_few_nodes, verdict_rule_low_space;
+    verdict_rule_scrub_overdue, verdict_rule_node_full, verdict_rule_too_few_nodes,
+    verdict_rule_low_space;
 
 /* ---- meta/report/verdict_data.c ---- */
 

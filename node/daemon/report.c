@@ -40,6 +40,7 @@ static struct vs_json *scrub_json(const struct node *node, const struct store_he
     vs_json_set_u64(j, "began_s", p.began_ns / VS_NS_PER_S);
     vs_json_set_u64(j, "ended_s", p.ended_ns / VS_NS_PER_S);
     vs_json_set_u64(j, "found", p.found);
+    vs_json_set_u64(j, "pass_found", h->scrub_found);
     if (h->scrub_left_s > 0)
         vs_json_set_u64(j, "left_s", h->scrub_left_s);
     if (p.paused)

@@ -77,6 +77,9 @@ static void scrub_pos_fields(struct vs_fields *f, void *s)
     vs_field_u64(f, &p->unclean_low);
     vs_field_u64(f, &p->done_bytes);
     vs_field_u64(f, &p->found);
+    vs_field_u64(f, &p->previous_found);
+    vs_field_u64(f, &p->overdue_days);
+    vs_field_u64(f, &p->last_overdue_day);
 }
 
 void sb_scrub_pos_encode(const struct sb_scrub_pos *p, uint8_t block[SB_BLOCK_BYTES])

@@ -41,9 +41,13 @@ struct sb_scrub_pos {
     uint64_t next;     /* the pass continues with the highest file id that is at most this */
     /* the files to read first have ids from this one (0: there are none) ... */
     uint64_t unclean_next;
-    uint64_t unclean_low; /* ... down to this one */
-    uint64_t done_bytes;  /* bytes of the files that this pass has read */
-    uint64_t found;       /* number of damages found in this pass */
+    uint64_t unclean_low;    /* ... down to this one */
+    uint64_t done_bytes;     /* bytes of the files that this pass has read */
+    uint64_t found;          /* number of damages found in this pass */
+    uint64_t previous_found; /* the same for the pass before it */
+    /* number of days on which the store has run while its scrub was overdue, and the last of them
+     * in days since 1970; a completed pass sets both to 0 */
+    uint64_t overdue_days, last_overdue_day;
 };
 void sb_scrub_pos_encode(const struct sb_scrub_pos *p, uint8_t block[SB_BLOCK_BYTES]);
 int sb_scrub_pos_decode(const uint8_t block[SB_BLOCK_BYTES], struct sb_scrub_pos *ret);

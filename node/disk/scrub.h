@@ -26,6 +26,7 @@ struct sb_scrubber {
     bool is_requested; /* the next pass starts at once */
     bool is_forced;    /* the running pass was requested, and ignores the window */
     bool is_open;      /* the window, at the last step */
+    bool is_overdue;   /* at the last step; the window is ignored then */
     struct sb_scrub_pos pos;
     /* id of the file that is being read (0: none), and how many of its bytes were read */
     uint64_t at, at_bytes;

@@ -3,8 +3,8 @@
  * Happy path: while the window is open, the worker reads one file after the other, beginning with
  * the newest, notes its position in the file `scrub`, and sleeps from the end of a pass until the
  * next one is due. When the window closes, it finishes its file and leaves the disk alone. Requests
- * to the store come first. A requested pass, the check after a crash and the beginning of the
- * first pass do not wait for the window.
+ * to the store come first. A requested pass, an overdue one, the check after a crash and the
+ * beginning of the first pass do not wait for the window.
  * Failure modes: the position is written without a sync; if it is lost or damaged, the pass begins
  * again. A file that cannot be read is damage, reported by sb_scrub_file(); without memory the file
  * is tried again later. */
@@ -17,6 +17,7 @@
 
 /* longest time between two checks whether a pass is due */
 #define SCRUB_IDLE_NS         (10 * VS_NS_PER_S)
+#define SCRUB_DAY_S           86400
 #define SCRUB_NAP_NS          (50 * VS_NS_PER_MS)
 #define SCRUB_LATER_NS        VS_NS_PER_S /* pause after a lack of memory */
 /* A store that is always busy is scrubbed in turns, which take about 5 % of a hard disk's time. */
@@ -80,13 +81,34 @@ static bool pass_running(const struct sb_scrub_pos *pos)
     return pos->ended < pos->pass;
 }
 
+static bool is_urgent(const struct sb_scrubber *sc)
+{
+    return sc->is_requested || sc->is_forced || sc->is_overdue;
+}
+
+/* Find out whether the scrub is overdue, and count today if it is. The next file or the end of the
+ * pass stores the count. The caller holds s->lock. */
+static void note_overdue(struct sb_store *s, int64_t now_s)
+{
+    struct sb_scrubber *sc = &s->scrubber;
+    const uint64_t verified_ns = sc->pos.ended > 0 ? sc->pos.ended_ns : sc->pos.began_ns;
+    const uint64_t today = (uint64_t)now_s / SCRUB_DAY_S;
+    const bool has_work = sc->pos.pass > 0 && sb_files_id_below(&s->files, SB_ID_MAX) != 0;
+
+    sc->is_overdue = has_work && scrub_is_overdue(s->config.scrub_period_s,
+                                                  (int64_t)(verified_ns / VS_NS_PER_S), now_s);
+    if (!sc->is_overdue || sc->pos.last_overdue_day == today)
+        return;
+    sc->pos.last_overdue_day = today;
+    sc->pos.overdue_days++;
+}
+
 /* Say whether the first pass runs ahead of the window. The caller holds s->lock. */
 static bool is_early(const struct sb_store *s)
 {
     const struct sb_scrubber *sc = &s->scrubber;
 
-    return sc->pos.ended == 0 && sc->pos.done_bytes < SCRUB_EARLY_BYTES && !sc->is_forced &&
-           !sc->is_requested;
+    return sc->pos.ended == 0 && sc->pos.done_bytes < SCRUB_EARLY_BYTES && !is_urgent(sc);
 }
 
 /* Say whether a pass may use the disk now. The caller holds s->lock. */
@@ -94,7 +116,7 @@ static bool pass_may_read(const struct sb_store *s)
 {
     const struct sb_scrubber *sc = &s->scrubber;
 
-    return sc->is_open || sc->is_requested || sc->is_forced || is_early(s);
+    return sc->is_open || is_urgent(sc) || is_early(s);
 }
 
 /* Say whether it is time for another pass. A clock that was set back does not prevent passes. The
@@ -104,8 +126,9 @@ static bool pass_due(const struct sb_store *s, uint64_t now_ns)
     const struct sb_scrub_pos *pos = &s->scrubber.pos;
     uint64_t period_ns = s->config.scrub_period_s * (uint64_t)VS_NS_PER_S;
 
-    return s->scrubber.is_requested || pos->pass == 0 || now_ns < pos->began_ns ||
-           now_ns - pos->began_ns >= period_ns;
+    if (s->scrubber.is_requested || s->scrubber.is_overdue)
+        return true;
+    return pos->pass == 0 || now_ns < pos->began_ns || now_ns - pos->began_ns >= period_ns;
 }
 
 /* Begin a pass if it is time and there is a file to read. The caller holds s->lock. */
@@ -123,6 +146,7 @@ static void pass_begin(struct sb_store *s)
     pos->pass++;
     pos->began_ns = now_ns;
     pos->next = newest;
+    pos->previous_found = pos->found;
     pos->done_bytes = pos->found = 0;
 }
 
@@ -164,7 +188,8 @@ static void file_done(struct sb_store *s, uint64_t id, uint64_t bytes, int found
     else
         pos->unclean_next = pos->unclean_low = 0;
     pos->done_bytes += bytes;
-    pos->found += (uint64_t)found;
+    if (pass_running(pos)) /* The check after a crash is no part of a completed pass. */
+        pos->found += (uint64_t)found;
     s->scrubber.found += (uint64_t)found;
 }
 
@@ -226,7 +251,8 @@ static int pass_end(struct sb_store *s)
     if (found < 0)
         return found;
     pthread_mutex_lock(&s->lock);
-    s->scrubber.is_forced = false;
+    s->scrubber.is_forced = s->scrubber.is_overdue = false;
+    s->scrubber.pos.overdue_days = s->scrubber.pos.last_overdue_day = 0;
     s->scrubber.pos.ended = s->scrubber.pos.pass;
     s->scrubber.pos.ended_ns = (uint64_t)vs_real_ns(s->config.clock);
     s->scrubber.pos.found += (uint64_t)found;
@@ -254,8 +280,8 @@ static void file_timed(struct sb_store *s, int64_t took_ns)
 
 int sb_scrubber_step(struct sb_store *s)
 {
-    bool is_open =
-        scrub_window_is_open(s->config.scrub_window, vs_real_ns(s->config.clock) / VS_NS_PER_S);
+    const int64_t now_s = vs_real_ns(s->config.clock) / VS_NS_PER_S;
+    bool is_open = scrub_window_is_open(s->config.scrub_window, now_s);
     int64_t began_ns = vs_now_ns(s->config.clock);
     struct sb_scrub_pos pos;
     bool running;
@@ -264,6 +290,7 @@ int sb_scrubber_step(struct sb_store *s)
 
     pthread_mutex_lock(&s->lock);
     s->scrubber.is_open = is_open;
+    note_overdue(s, now_s);
     id = next_file(s);
     running = pass_running(&s->scrubber.pos) && pass_may_read(s);
     s->scrubber.at = id;
@@ -408,6 +435,8 @@ void sb_scrubber_health(struct sb_store *s, struct store_health *ret)
     const uint64_t done_bytes = sc->pos.done_bytes + sc->at_bytes;
 
     ret->verified_s = sc->pos.ended_ns / (uint64_t)VS_NS_PER_S;
+    ret->scrub_found = sc->pos.found + (pass_running(&sc->pos) ? sc->pos.previous_found : 0);
+    ret->is_scrub_overdue = sc->is_overdue && sc->pos.overdue_days > SCRUB_OVERDUE_DAYS_MAX;
     ret->is_scrubbing = sc->runs && (sc->is_requested || pass_running(&sc->pos));
     ret->is_scrub_paused = sc->runs && is_paused(s);
     if (sc->runs && pass_duration_s(s) > s->config.scrub_period_s) {

@@ -11,6 +11,7 @@
 
 #define DAY_MIN      (24u * 60)
 #define PERIOD_S_MAX (INT64_C(3650) * 86400)
+#define GRACE_S_MIN  (INT64_C(2) * 86400) /* Two windows have been missed. */
 
 /* Parse H:MM or HH:MM, up to 24:00, and move *pos behind it. */
 static bool time_of_day_parse(const char **pos, unsigned *ret_min)
@@ -63,6 +64,15 @@ uint64_t scrub_window_pass_s(struct scrub_window w, uint64_t bytes, uint64_t byt
     uint64_t pauses = reading_s > 0 ? (reading_s - 1) / window_s : 0;
 
     return reading_s + pauses * (UINT64_C(86400) - window_s);
+}
+
+/* Passes that keep to their window end about one period apart, however long each of them takes. A
+ * time far in the future is from a wrong clock, and says nothing about the last pass. */
+bool scrub_is_overdue(unsigned period_s, int64_t verified_s, int64_t now_s)
+{
+    const int64_t grace_s = period_s / 2 > GRACE_S_MIN ? period_s / 2 : GRACE_S_MIN;
+
+    return now_s - verified_s > period_s + grace_s || verified_s - now_s > grace_s;
 }
 
 int conf_scrub_window(const struct conf_value *v)

@@ -8,7 +8,10 @@
 
 #include "common/os/conf.h"
 
-#define SCRUB_RATE_UNLIMITED UINT64_MAX
+#define SCRUB_RATE_UNLIMITED   UINT64_MAX
+/* An overdue scrub is a problem once its node has run on so many days without finishing it. Days on
+ * which the machine is off do not count. */
+#define SCRUB_OVERDUE_DAYS_MAX 14
 
 /* Minutes since midnight. With from > to it spans midnight; zeroed, it is always open. */
 struct scrub_window {
@@ -27,6 +30,9 @@ int scrub_window_parse(const char *text, struct scrub_window *ret);
 bool scrub_window_is_open(struct scrub_window w, int64_t unix_s);
 /* Return the seconds from the start of a pass to its end, closed hours included. */
 uint64_t scrub_window_pass_s(struct scrub_window w, uint64_t bytes, uint64_t bytes_s);
+/* Say whether a scrub must not wait for its window any longer. `verified_s` is when the last pass
+ * ended, or the first one began. */
+bool scrub_is_overdue(unsigned period_s, int64_t verified_s, int64_t now_s);
 
 conf_set_fn conf_scrub_window, conf_scrub_period, conf_scrub_rate;
 

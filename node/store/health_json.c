@@ -30,6 +30,7 @@ static const struct member flags[] = {
     { "hung", offsetof(struct store_health, is_hung), true },
     { "idle", offsetof(struct store_health, is_idle), true },
     { "waking", offsetof(struct store_health, is_waking), true },
+    { "scrub_overdue", offsetof(struct store_health, is_scrub_overdue), true },
 };
 
 /* A message must have these. */
@@ -122,6 +123,8 @@ void store_health_to_row(const struct store_health *h, struct vs_json *row)
     disk_condition_to_json(&h->condition, row);
     if (h->verified_s > 0)
         vs_json_set_u64(row, "verified_s", h->verified_s);
+    if (h->scrub_found > 0)
+        vs_json_set_u64(row, "scrub_found", h->scrub_found);
     if (h->is_scrubbing)
         vs_json_set_u64(row, "scrub_percent", h->scrub_percent);
     if (h->scrub_left_s > 0)
@@ -209,6 +212,8 @@ static void read_scrub(const struct vs_json *scrub, struct store_health *h)
     uint64_t done = 0, total = 0;
 
     (void)vs_json_get_u64(scrub, "ended_s", &h->verified_s);
+    if (vs_json_get_u64(scrub, "pass_found", &h->scrub_found) < 0) /* a node of 1.2 or older */
+        (void)vs_json_get_u64(scrub, "found", &h->scrub_found);
     (void)vs_json_get_bool(scrub, "running", &h->is_scrubbing);
     (void)vs_json_get_bool(scrub, "paused", &h->is_scrub_paused);
     (void)vs_json_get_u64(scrub, "left_s", &h->scrub_left_s);

@@ -73,6 +73,8 @@ struct store_health {
     struct store_held held;
     uint64_t corrupt_records; /* damaged records found since the start of the store */
     uint64_t verified_s;      /* end of the last check of all bytes, in seconds since 1970, or 0 */
+    uint64_t scrub_found;     /* damaged records that it has found, and a pass since then */
+    bool is_scrub_overdue;    /* for so long that the owner must act */
     bool is_scrubbing;        /* a scrub pass is running */
     uint8_t scrub_percent;    /* of that pass */
     uint64_t scrub_left_s;    /* of reading, without pauses; 0: unknown */

@@ -211,7 +211,7 @@ static void add_scrub(struct lines *l, const struct vs_json *status, int64_t now
         if (has(n, "bucket") || number(n, "fragments") == 0 ||
             strcmp(past_text(n, "state"), "down") == 0)
             continue;
-        if (number(n, "corrupt_records") > 0)
+        if (number(n, "scrub_found") > 0)
             append(&damaged, "%s%s", damaged.text[0] != '\0' ? ", " : " on ", past_text(n, "id"));
         if (number(n, "verified_s") < oldest_s)
             oldest_s = number(n, "verified_s");

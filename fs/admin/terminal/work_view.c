@@ -138,12 +138,12 @@ static uint64_t scrub_percent(struct work *w, const char *id, const struct vs_js
     const bool is_down = node == NULL || strcmp(text_of(node, "state"), "down") == 0;
     uint64_t percent, fragments;
 
-    if (past_number(node, "corrupt_records") > past_number(was, "corrupt_records"))
-        note_damage(w, id,
-                    past_number(node, "corrupt_records") - past_number(was, "corrupt_records"));
     if (past_number(node, "verified_s") > past_number(was, "verified_s") &&
-        vs_json_get(node, "scrub_percent") == NULL)
+        vs_json_get(node, "scrub_percent") == NULL) {
+        if (past_number(node, "scrub_found") > 0)
+            note_damage(w, id, past_number(node, "scrub_found"));
         return 100;
+    }
     if (!is_down && vs_json_get_u64(node, "scrub_percent", &percent) == 0 &&
         vs_json_get(node, "scrub_paused") == NULL)
         return percent < 100 ? percent : 99;

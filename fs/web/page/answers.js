@@ -55,7 +55,7 @@ function scrub(status) {
   /** @type {import("./disks.js").Disk[]} */
   const disks = (status.nodes ?? []).filter((/** @type {import("./disks.js").Disk} */ disk) => !disk.bucket && disk.state !== "down" && disk.fragments > 0);
   const oldest = Math.min(...disks.map((disk) => disk.verified_s ?? 0));
-  const damaged = disks.filter((disk) => disk.corrupt_records > 0).map((disk) => disk.id).join(", ");
+  const damaged = disks.filter((disk) => (disk.scrub_found ?? 0) > 0).map((disk) => disk.id).join(", ");
   const isRepaired = status.chunks_degraded === 0 && status.chunks_lost === 0 && !status.bad_fragments;
   if (disks.length === 0) return { value: "None", detail: "No disk has data" };
   if (damaged || status.bad_fragments > 0) {

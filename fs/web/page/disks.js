@@ -8,7 +8,7 @@ import { timeSpan } from "./verdict.js";
 
 /** @typedef {{id: string, state: string, path: string, data?: string, why?: string, bucket?: boolean, full?: boolean,
  *   hung?: boolean, idle?: boolean, disk_type?: string, fragments: number, free_bytes: number, total_bytes: number,
- *   corrupt_records: number, scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number,
+ *   scrub_found?: number, scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number,
  *   score?: number, in_flight?: number, scrub_left_s?: number, device?: string, model?: string, serial?: string,
  *   temperature_c?: number, warning?: string, smart_failed?: boolean, smart_passed?: boolean}} Disk */
 /** @typedef {{seconds_left?: number, chunks_due?: number}} Repair */
@@ -124,7 +124,7 @@ function smartText(disk) {
 export function showDiskDetails(disk) {
   const isUp = disk.state !== "down";
   const hasLatency = isUp && disk.latency_us !== undefined;
-  const damage = disk.corrupt_records > 0 ? count(disk.corrupt_records, "damaged record") : "no damage";
+  const damage = disk.scrub_found ? count(disk.scrub_found, "damaged record") : "no damage";
   return showSheet(`${disk.bucket ? "Bucket" : "Disk"} ${disk.id}`, [figures([
     ["State", joined(stateOf(disk), disk.why, disk.warning)],
     ["Serial number", disk.serial],

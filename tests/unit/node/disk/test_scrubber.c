@@ -213,6 +213,88 @@ static void a_pass_pauses_outside_the_window_and_resumes_in_the_next(void **stat
     assert_int_equal(progress(rig).pass, 2);
 }
 
+static struct store_health health(struct sb_rig *rig)
+{
+    struct store_health h;
+
+    chunk_store_health(rig->ss.s, &h);
+    return h;
+}
+
+/* Switch the machine on at noon of this day, for one step of the scrub. */
+static int step_at_noon(struct sb_rig *rig, int64_t day)
+{
+    sb_rig_close(rig);
+    set_hour(day, 12);
+    assert_int_equal(sb_rig_open(rig), 0);
+    return sb_store_scrub_step(rig->ss.s);
+}
+
+static void an_overdue_pass_runs_by_day(void **state)
+{
+    struct sb_rig *rig = *state;
+    unsigned files;
+
+    rig->config.scrub_period_s = 14 * 86400;
+    files = open_with_window(rig);
+    for (int64_t day = 1; day <= 21; day++)
+        assert_int_equal(step_at_noon(rig, day), 0);
+    assert_int_equal(step_at_noon(rig, 22), 1);
+    assert_int_equal(run_pass(rig), files - 1);
+    assert_int_equal(step_at_noon(rig, 22 + 14), 0);
+    assert_int_equal(step_at_noon(rig, 1), 1); /* The clock was ahead. */
+}
+
+static void only_days_of_use_make_an_overdue_pass_a_problem(void **state)
+{
+    struct sb_rig *rig = *state;
+
+    open_with_window(rig);
+    put_all(rig, 45, 200);
+    for (int64_t n = 1; n <= SCRUB_OVERDUE_DAYS_MAX; n++) {
+        assert_int_equal(step_at_noon(rig, 200 * n), 1);
+        assert_false(health(rig).is_scrub_overdue);
+    }
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 1);
+    assert_false(health(rig).is_scrub_overdue);
+    assert_int_equal(step_at_noon(rig, 200 * SCRUB_OVERDUE_DAYS_MAX + 1), 1);
+    assert_true(health(rig).is_scrub_overdue);
+    run_pass(rig);
+    assert_false(health(rig).is_scrub_overdue);
+    assert_int_equal(step_at_noon(rig, 4000), 1);
+    assert_false(health(rig).is_scrub_overdue);
+}
+
+static void a_new_or_empty_node_is_not_overdue(void **state)
+{
+    struct sb_rig *rig = *state;
+
+    assert_int_equal(sb_rig_open(rig), 0);
+    for (int64_t day = 20000; day < 20000 + 2 * SCRUB_OVERDUE_DAYS_MAX; day++)
+        assert_int_equal(step_at_noon(rig, day), 0);
+    put_all(rig, 0, 25);
+    assert_int_equal(sb_store_scrub_step(rig->ss.s), 1);
+    assert_false(health(rig).is_scrub_overdue);
+}
+
+static void a_result_lasts_until_the_next_pass_has_ended(void **state)
+{
+    struct sb_rig *rig = *state;
+
+    open_with_window(rig);
+    rot(rig, 1);
+    assert_int_equal(step_at_noon(rig, 100), 1);
+    run_pass(rig);
+    rot(rig, 1); /* The bit is right again. */
+    assert_int_equal(step_at_noon(rig, 100), 0);
+    assert_int_equal(health(rig).scrub_found, 1);
+    assert_int_equal(step_at_noon(rig, 200), 1);
+    assert_int_equal(step_at_noon(rig, 200), 1);
+    assert_int_equal(health(rig).scrub_found, 1);
+    run_pass(rig);
+    assert_int_equal(health(rig).scrub_found, 0);
+}
+
 static void the_check_after_a_crash_does_not_wait_for_the_window(void **state)
 {
     struct sb_rig *rig = *state;
@@ -440,6 +522,10 @@ int main(void)
         ON_SIM(a_pass_goes_on_after_a_restart_where_it_was),
         ON_SIM(after_a_crash_what_is_new_comes_first_and_then_the_rest),
         ON_SIM(a_pass_pauses_outside_the_window_and_resumes_in_the_next),
+        ON_SIM(an_overdue_pass_runs_by_day),
+        ON_SIM(only_days_of_use_make_an_overdue_pass_a_problem),
+        ON_SIM(a_new_or_empty_node_is_not_overdue),
+        ON_SIM(a_result_lasts_until_the_next_pass_has_ended),
         ON_SIM(the_check_after_a_crash_does_not_wait_for_the_window),
         ON_SIM(a_position_that_does_not_check_begins_a_pass_anew),
         ON_SIM(no_room_for_the_position_is_no_harm),

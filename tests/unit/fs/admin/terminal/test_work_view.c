@@ -106,7 +106,7 @@ static void a_scrub_is_complete_only_after_a_new_pass(void **state)
     assert_int_equal(step(&w, 1, FRESH, UP ",'scrub_percent':20"), WORK_RUNNING);
     assert_int_equal(step(&w, 100, FRESH, UP ",'scrub_percent':40"), WORK_RUNNING);
     assert_in_range(w.left_s, 300, 301);
-    assert_int_equal(step(&w, 200, FRESH, UP ",'verified_s':9,'corrupt_records':2"), WORK_COMPLETE);
+    assert_int_equal(step(&w, 200, FRESH, UP ",'verified_s':9,'scrub_found':2"), WORK_COMPLETE);
     assert_int_equal(w.damaged, 2);
     vs_json_free(before);
 }
