@@ -65,6 +65,7 @@ static void tally_set(struct tally *t, const struct chunk_set *set)
     unsigned count[HAS_KINDS] = { 0 }, buckets = 0, up;
     struct census *c = t->census;
     uint64_t present = 0;
+    bool is_gone;
 
     for (unsigned f = 0; f < key->node_count; f++) {
         count[t->node[key->node[f]].has]++;
@@ -72,12 +73,14 @@ static void tally_set(struct tally *t, const struct chunk_set *set)
         present |= (uint64_t)(t->node[key->node[f]].has == HAS_ALL) << f;
         t->node[key->node[f]].in_remainders -= set->chunks;
     }
-    tolerance_map_add_set(&t->map, set, present);
     up = count[HAS_ALL] + count[HAS_SOME];
+    is_gone = up + count[HAS_AWAY] < k;
+    if (!is_gone)
+        tolerance_map_add_set(&t->map, set, present);
     t->doubt->lost_max += count[HAS_ALL] < k ? set->chunks : 0;
     if (up < k) {
         c->lost += set->chunks;
-        c->gone += up + count[HAS_AWAY] < k ? set->chunks : 0;
+        c->gone += is_gone ? set->chunks : 0;
     } else if (up < key->node_count) {
         c->degraded += set->chunks;
     } else if (buckets < up && chunk_scheme_is_weak(&key->red, t->losses)) {

@@ -17,7 +17,7 @@ struct census {
     uint64_t gone; /* lost chunks that stay so when the stores that are down are back */
     /* degraded chunks that have all their fragments, but were coded for fewer stores */
     uint64_t weak;
-    struct tolerance tolerates; /* of the worst-placed chunk */
+    struct tolerance tolerates; /* of the worst-placed chunk that is not gone */
     struct form_sums forms;     /* without the chunks whose register cannot be read */
 };
 

@@ -214,8 +214,13 @@ static void report_finish(struct census_keeper *k, const struct census_look *l,
     /* Without memory, no files are named. */
     if (k->lost_text != NULL)
         ret->lost_text = strdup(k->lost_text);
-    else if (mode == CENSUS_FRESH && k->lost.len > 0)
+    if (mode == CENSUS_FRESH && k->lost.len > 0)
         (void)vs_buf_append(&ret->lost, k->lost.data, k->lost.len, SIZE_MAX);
+    /* Files are renamed, deleted and restored without a change of the chunks. */
+    if (k->lost_text != NULL && now_ns() >= k->lost_text_expires_ns) {
+        k->is_description_due = true;
+        vs_worker_wake(&k->worker, 0);
+    }
 }
 
 /* ---- reports ---- */

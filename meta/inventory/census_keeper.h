@@ -25,9 +25,9 @@ struct census_keeper_config {
     struct store_set *stores;
     /* `meta` is the leading replica, in this process. Surveys also update its registers. */
     bool is_leader;
-    /* Called by the worker after a survey that has found lost chunks. Returns a text on the heap
-     * for later reports, or NULL. Without this function no survey runs just to count lost chunks.
-     */
+    /* Called by the worker after a survey that has found lost chunks, and again when a report
+     * finds the result older than CENSUS_REST times its duration. Returns a text on the heap for
+     * later reports, or NULL. Without this function no survey runs just to count lost chunks. */
     char *(*describe_lost)(void *arg, const struct vs_id *ids, size_t count);
     void *arg;
     int64_t slice_ns; /* 0 means WALK_SLICE_NS */

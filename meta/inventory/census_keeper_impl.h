@@ -43,6 +43,7 @@ struct census_keeper {
     /* of `surveyed` */
     struct vs_buf lost;
     char *lost_text;
+    int64_t lost_text_expires_ns; /* A later report has it made again. */
     bool is_description_due;
     /* The survey that is to give the next count. Others that still run give none. */
     struct census_survey *survey;

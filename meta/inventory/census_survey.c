@@ -201,19 +201,28 @@ static void survey_run(struct census_keeper *k)
 /* The caller holds k->lock, which is released meanwhile. */
 static void lost_describe(struct census_keeper *k)
 {
+    const int64_t began_ns = vs_now_ns(&vs_clock_system);
     struct vs_buf ids = { 0 };
+    int64_t ended_ns;
     char *text;
+    bool is_current;
 
     k->is_description_due = false;
+    k->lost_text_expires_ns = INT64_MAX;
     if (vs_buf_append(&ids, k->lost.data, k->lost.len, SIZE_MAX) < 0)
         return;
     pthread_mutex_unlock(&k->lock);
     text = k->config.describe_lost(k->config.arg, (const void *)ids.data,
                                    ids.len / sizeof(struct vs_id));
-    vs_buf_close(&ids);
+    ended_ns = vs_now_ns(&vs_clock_system);
     pthread_mutex_lock(&k->lock);
+    is_current =
+        ids.len > 0 && ids.len == k->lost.len && memcmp(ids.data, k->lost.data, ids.len) == 0;
+    vs_buf_close(&ids);
     free(k->lost_text);
-    k->lost_text = text;
+    k->lost_text = is_current ? vs_take(&text) : NULL;
+    k->lost_text_expires_ns = ended_ns + CENSUS_REST * (ended_ns - began_ns);
+    free(text);
 }
 
 void census_survey_work(struct vs_worker *w)

@@ -28,10 +28,12 @@ static void tally_add(struct census_tally *t, struct frag_lists *lists, const st
 {
     const struct chunk_set one = chunk_set_of(v->state == PLACE_LIVE ? v : NULL);
     const uint64_t present = left <= CHUNK_WEAK ? UINT64_MAX : frag_lists_present(lists, id, v);
+    const bool is_gone = left == CHUNK_LOST && !frag_lists_returns(lists, id, v);
     struct census *c = &t->census;
 
     form_sums_add(&c->forms, &one);
-    tolerance_map_add(&t->map, v, present);
+    if (!is_gone)
+        tolerance_map_add(&t->map, v, present);
     for (unsigned f = 0; f < one.key.node_count; f++)
         if ((present >> f & 1) == 0 && v->frag[f].node <= NODES_MAX)
             t->missing[v->frag[f].node]++;
@@ -39,7 +41,7 @@ static void tally_add(struct census_tally *t, struct frag_lists *lists, const st
         (void)vs_buf_append(&t->lost, id, sizeof(*id), CENSUS_LOST_MAX * sizeof(*id));
     c->chunks++;
     c->lost += left == CHUNK_LOST;
-    c->gone += left == CHUNK_LOST && !frag_lists_returns(lists, id, v);
+    c->gone += is_gone;
     c->degraded += left == CHUNK_DEGRADED || left == CHUNK_WEAK;
     c->weak += left == CHUNK_WEAK;
 }

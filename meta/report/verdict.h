@@ -82,6 +82,8 @@ struct verdict_facts {
     const char *setting;       /* why a scheme of `vstackfs redundancy config` is impossible */
 
     /* ---- the trash; only a mount reads it ---- */
+    uint32_t trash_days; /* 0: deleting frees space at once */
+    uint64_t trash_bytes, trash_held_bytes;
     uint64_t trash_quiet_bytes; /* held without an alarm */
     uint64_t room_bytes;        /* for new files, if the trash were empty */
     uint64_t trash_held_files;  /* only those that raise an alarm */
@@ -89,7 +91,8 @@ struct verdict_facts {
     int64_t trash_held_since_s;
     int64_t clock_behind_s;         /* how far the clock is behind the log, if that is a problem */
     const char *node_keeping_space; /* The trash has yielded there, and no space was freed. */
-    bool has_trash, is_mass_change, is_policy_hold;
+    bool is_mass_change, is_policy_hold;
+    bool is_held_folder_hidden; /* The reader may not see it, so trash_held_in is "". */
 
     /* ---- the mirrors; only a mount reads them ---- */
     const struct vs_json *mirrors; /* an array; see fs/mount/report/mirrors.h */
@@ -100,10 +103,14 @@ struct verdict_facts {
     enum verdict_count count;
     uint64_t chunks_degraded, chunks_lost;
     uint64_t chunks_gone;             /* lost chunks that stay lost when all nodes are back */
-    bool holds_deleted_chunks;        /* A deletion hold keeps their records, so they count. */
     int64_t lost_files;               /* 0 or less when unknown */
     const struct vs_json *lost_paths; /* an array with the first of them */
-    struct tolerance tolerates;       /* by the count; without one, that in `repair` is used */
+    bool are_lost_files_complete;     /* The whole library was searched for them. */
+    /* If it has none: the files of the trash with lost chunks, and arrays with the first paths of
+     * all and of the held ones. */
+    uint64_t lost_in_trash_count;
+    const struct vs_json *lost_in_trash, *lost_and_held;
+    struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
     struct repair_report repair;
 };
 

@@ -219,3 +219,9 @@ void verdict_remedy_check_disk(struct problem_list *p, bool is_on_this_machine)
                        is_on_this_machine ? "" : " on its machine");
     problem_add_command(p, "dmesg --level=err,warn");
 }
+
+void verdict_remedy_ask_as_root(const struct verdict_facts *f, struct problem_list *p)
+{
+    problem_add_remedy(p, "To see the folder, and what to do, run as root:");
+    problem_add_command(p, "vstackfs status %s", f->mountpoint);
+}

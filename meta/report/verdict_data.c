@@ -43,11 +43,6 @@ static void add_gone_data(const struct verdict_facts *f, struct problem_list *p,
 {
     problem_add_consequence(p, "%s data is on no disk any more",
                             is_all ? "The missing" : "Part of the missing");
-    if (f->has_trash)
-        problem_add_consequence(p, "Deleted and replaced files count while they are in the trash");
-    if (f->holds_deleted_chunks && f->lost_files <= 0)
-        problem_add_consequence(p, "Data that no file needs counts until the deletion hold is "
-                                   "released");
     if (verdict_remedy_restore(f, p))
         problem_add_remedy(p, "Copy what is still lost then in again, from the originals.");
     else
@@ -59,6 +54,12 @@ static void begin_lost(const struct verdict_facts *f, struct problem_list *p)
 {
     const uint64_t count = (uint64_t)f->lost_files;
 
+    if (f->lost_in_trash_count > 0) {
+        problem_begin(p, VERDICT_LOST, "chunks_lost", "%llu file%s in the trash cannot be read",
+                      (unsigned long long)f->lost_in_trash_count, plural(f->lost_in_trash_count));
+        problem_set_files(p, f->lost_in_trash, f->lost_in_trash_count);
+        return;
+    }
     if (f->lost_files <= 0) {
         problem_begin(p, VERDICT_LOST, "chunks_lost", "Some files cannot be read");
         return;
@@ -66,6 +67,13 @@ static void begin_lost(const struct verdict_facts *f, struct problem_list *p)
     problem_begin(p, VERDICT_LOST, "chunks_lost", "%llu file%s cannot be read",
                   (unsigned long long)count, plural(count));
     problem_set_files(p, f->lost_paths, count);
+}
+
+bool verdict_has_only_unneeded_loss(const struct verdict_facts *f)
+{
+    const bool is_all_gone = f->count == VERDICT_COUNT_DONE && f->chunks_gone == f->chunks_lost;
+
+    return is_all_gone && f->are_lost_files_complete && f->lost_files == 0;
 }
 
 void verdict_rule_lost(const struct verdict_facts *f, struct problem_list *p)
@@ -76,6 +84,8 @@ void verdict_rule_lost(const struct verdict_facts *f, struct problem_list *p)
 
     if (is_counted ? f->chunks_lost == 0 : !seems_lost(f, down.count))
         return;
+    if (verdict_has_only_unneeded_loss(f))
+        return;
     if (is_counted || down.count == 0)
         begin_lost(f, p);
     else
@@ -84,9 +94,16 @@ void verdict_rule_lost(const struct verdict_facts *f, struct problem_list *p)
         add_missing_disks(f, p, &down);
     else if (!is_all_gone)
         problem_add_consequence(p, "Too many of the disks that hold them are missing");
+    if (f->lost_in_trash_count > 0) /* Neither a mirror nor fsck covers the trash. */
+        return;
     if (is_counted && f->chunks_gone > 0)
         add_gone_data(f, p, is_all_gone);
     verdict_describe_mirror(f, p);
+    if (f->mountpoint == NULL && down.count == 0) {
+        problem_add_remedy(p, "They may all be in the trash. To see them, and what to do, run "
+                              "where the library is mounted:");
+        problem_add_command(p, "vstackfs status");
+    }
     add_listing_remedy(f, p);
 }
 
@@ -140,6 +157,7 @@ void verdict_rule_redundancy(const struct verdict_facts *f, struct problem_list 
         verdict_remedy_add_disk(f, p, "To restore it,");
     else
         problem_add_remedy(p, "Leave all disks connected, and check again later.");
+    add_listing_remedy(f, p);
 }
 
 void verdict_rule_not_counted(const struct verdict_facts *f, struct problem_list *p)

@@ -21,7 +21,8 @@ void verdict_rule_node_hung(const struct verdict_facts *f, struct problem_list *
 static void report_down_nodes(const struct verdict_facts *f, struct problem_list *p,
                               const struct verdict_group *down)
 {
-    const bool is_counted = f->count == VERDICT_COUNT_DONE && f->chunks_lost == 0;
+    const bool is_all_readable = f->chunks_lost == 0 || verdict_has_only_unneeded_loss(f);
+    const bool is_counted = f->count == VERDICT_COUNT_DONE && is_all_readable;
     const bool is_rebuilt = is_counted && f->chunks_degraded == 0;
 
     verdict_begin_node_fault(f, p, "node_down", down, "down");
@@ -243,7 +244,8 @@ void verdict_rule_node_full(const struct verdict_facts *f, struct problem_list *
         problem_add_consequence(p, "Some files have reduced redundancy, and their repair has no "
                                    "space");
     problem_add_consequence(p, "New files may be refused");
-    verdict_remedy_add_disk(f, p, "Free some space there, or delete files. Otherwise");
+    verdict_remedy_free_space(f, p);
+    verdict_remedy_add_disk(f, p, "Otherwise");
 }
 
 /* The fault of a disk has said so already. */
@@ -273,5 +275,6 @@ void verdict_rule_low_space(const struct verdict_facts *f, struct problem_list *
         return;
     problem_begin(p, VERDICT_OK, "low_space", "Space is low");
     problem_add_consequence(p, "%s", f->space_warning);
-    verdict_remedy_add_disk(f, p, "Delete files, or");
+    verdict_remedy_free_space(f, p);
+    verdict_remedy_add_disk(f, p, "Otherwise");
 }

@@ -50,11 +50,13 @@ void verdict_rule_log_stalled(const struct verdict_facts *f, struct problem_list
     problem_add_consequence(p,
                             "Names and small files of the last %s would be lost with the metadata",
                             time_span_text((uint64_t)f->log_stalled_s, span));
-    if (f->uploads_fail)
+    if (f->uploads_fail) {
         problem_add_remedy(p, "Bring the disks back. Until then, keep your originals.");
-    else
-        problem_add_remedy(p, "Free some space on the disks, or delete videos. Until then, keep "
-                              "your originals.");
+        return;
+    }
+    /* Deleting frees nothing now: the collector waits for this log. */
+    problem_add_remedy(p, "Keep your originals, and remove other programs' data from the disks.");
+    verdict_remedy_add_disk(f, p, "Otherwise");
 }
 
 /* It never names `gc --yes`; see meta/report/hold_advice.h. */

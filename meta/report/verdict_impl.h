@@ -78,6 +78,8 @@ void verdict_remedy_replace_disk(const struct verdict_facts *f, struct problem_l
 /* Add the remedies that bring back the nodes of the group, which are down, with their data. */
 void verdict_remedy_return_nodes(const struct verdict_facts *f, struct problem_list *p,
                                  const struct verdict_group *down);
+/* Add the remedy for a problem whose commands would name a folder that the reader may not see. */
+void verdict_remedy_ask_as_root(const struct verdict_facts *f, struct problem_list *p);
 /* Add a remedy that shows the kernel's messages about a disk. */
 void verdict_remedy_check_disk(struct problem_list *p, bool is_on_this_machine);
 
@@ -99,6 +101,8 @@ verdict_rule_fn verdict_rule_node_hung, verdict_rule_node_down, verdict_rule_nod
 /* ---- meta/report/verdict_data.c ---- */
 
 verdict_rule_fn verdict_rule_lost, verdict_rule_redundancy, verdict_rule_not_counted;
+/* Say whether the lost chunks are gone for good, and no file of the library needs one. */
+bool verdict_has_only_unneeded_loss(const struct verdict_facts *f);
 uint64_t verdict_degraded_chunks(const struct verdict_facts *f);
 /* Add to the last problem what the repair does about the missing data, and what may still fail. */
 void verdict_describe_repair(const struct verdict_facts *f, struct problem_list *p);
@@ -122,8 +126,11 @@ bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_li
 /* ---- meta/report/verdict_trash.c, meta/report/verdict_mirrors.c, meta/report/verdict_alerts.c
  * ---- */
 
-verdict_rule_fn verdict_rule_trash_hold, verdict_rule_held_space, verdict_rule_space_not_freed,
-    verdict_rule_clock_behind, verdict_rule_mirrors, verdict_rule_alert_settings;
+verdict_rule_fn verdict_rule_trash_hold, verdict_rule_trash_damaged, verdict_rule_held_space,
+    verdict_rule_space_not_freed, verdict_rule_clock_behind, verdict_rule_mirrors,
+    verdict_rule_alert_settings;
+/* Add the remedies that free space on the disks, for a problem that lacks it. */
+void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_list *p);
 /* Add to the last problem which mirror has the newest copies. */
 void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list *p);
 

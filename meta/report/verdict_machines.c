@@ -1,5 +1,6 @@
 /* verdict_machines: whether the chunks and the metadata survive the loss of a machine, and
  * the chunks that of the disks of one machine. */
+#include "common/cluster/file.h"
 #include "meta/report/verdict_impl.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -123,6 +124,10 @@ static void report_metadata_on_one_machine(const struct verdict_facts *f, struct
         problem_add_consequence(p, "%u of %u metadata replicas are on one machine",
                                 replica_machines(f).most, f->replica_count);
     problem_add_remedy(p, "Run three replicas, each on a different machine.");
+    if (!cluster_file_is_of_units(f->cluster_file))
+        return;
+    problem_add_remedy(p, "For the steps to move one, run:");
+    problem_add_command(p, "vstackfs help machine move-replica");
 }
 
 /* The buckets of an embedded mount count as machines, but make no cluster. */

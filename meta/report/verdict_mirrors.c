@@ -22,6 +22,12 @@ static bool is_damaged(const struct vs_json *mirror)
     return copies > 0;
 }
 
+/* The reader may not see the folder. A command without it would cover the whole library. */
+static bool is_source_hidden(const struct vs_json *mirror)
+{
+    return vs_json_get(mirror, "source_hidden") != NULL;
+}
+
 static void add_source(const struct verdict_facts *f, struct problem_list *p,
                        const struct vs_json *mirror)
 {
@@ -44,6 +50,10 @@ static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p
                            const struct vs_json *mirror)
 {
     problem_add_place(p, "%s", text_of(mirror, "destination"));
+    if (is_source_hidden(mirror)) {
+        verdict_remedy_ask_as_root(f, p);
+        return;
+    }
     problem_add_remedy(p, "Check that %s is mounted, and run:", text_of(mirror, "destination"));
     problem_add_command(p, "vstackfs mirror");
     add_operands(f, p, mirror);
@@ -52,6 +62,8 @@ static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p
 static void add_forget_remedy(const struct verdict_facts *f, struct problem_list *p,
                               const struct vs_json *mirror)
 {
+    if (is_source_hidden(mirror))
+        return;
     problem_add_remedy(p, "If you no longer use this mirror, run:");
     problem_add_command(p, "vstackfs mirror --forget");
     add_operands(f, p, mirror);
@@ -118,6 +130,10 @@ bool verdict_remedy_restore(const struct verdict_facts *f, struct problem_list *
 
     if (mirror == NULL || f->lost_files <= 0)
         return false;
+    if (is_source_hidden(mirror)) {
+        verdict_remedy_ask_as_root(f, p);
+        return true;
+    }
     problem_add_remedy(p, "To repair the files that the mirror has, run:");
     problem_add_command(p, "vstackfs mirror --restore --damaged %s",
                         text_of(mirror, "destination"));

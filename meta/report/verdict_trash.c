@@ -1,5 +1,5 @@
-/* verdict_trash: a hold of the trash, and a clock that is behind its log. They are listed beside
- * any other problem, because the damage may still be going on. */
+/* verdict_trash: the holds of the trash, its damaged files, its space, and a clock that is behind
+ * its log. They are listed beside any other problem, because the damage may still be going on. */
 #include "common/base/time_span.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/report/verdict_impl.h"
@@ -38,6 +38,10 @@ void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list 
     problem_add_place(p, "%s", folder);
     problem_add_consequence(p, "%s", hold_reason(f));
     problem_add_consequence(p, "The earlier versions are kept, and take space, until you decide");
+    if (f->is_held_folder_hidden) { /* Without it, the commands would cover the whole library. */
+        verdict_remedy_ask_as_root(f, p);
+        return;
+    }
 
     problem_add_remedy(p, "To see them, run:");
     problem_add_command(p, "vstackfs trash ls");
@@ -57,6 +61,60 @@ void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list 
         return;
     problem_add_remedy(p, "If such changes are normal there, also run:");
     problem_add_command(p, "vstackfs trash policy %s no-hold", folder);
+}
+
+/* The trash may have last copies, so the command as printed only lists what would be deleted. */
+static void remedy_empty_trash(const struct verdict_facts *f, struct problem_list *p,
+                               const char *lead)
+{
+    problem_add_remedy(p,
+                       "%s check that you need nothing of this list, and repeat the command "
+                       "without --dry-run:",
+                       lead);
+    problem_add_command(p, "vstackfs trash empty --dry-run");
+    verdict_add_mount_option(f, p);
+    problem_set_action(p, "trash", NULL);
+}
+
+void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_list *p)
+{
+    if (f->repair.has_deletion_hold) {
+        problem_add_remedy(p, "Remove other programs' data from the disks, or end the deletion "
+                              "hold; until then, deleting files frees nothing.");
+        return;
+    }
+    if (f->trash_bytes > f->trash_held_bytes)
+        remedy_empty_trash(f, p, "Deleted files take space in the trash. To free it,");
+    if (f->trash_held_bytes > 0) {
+        problem_add_remedy(p, "Held files take space until you release them. To see them, run:");
+        problem_add_command(p, "vstackfs trash ls");
+        verdict_add_mount_option(f, p);
+    }
+    problem_add_remedy(p, "Remove other programs' data from the disks, or delete files%s.",
+                       f->trash_days > 0 || f->mountpoint == NULL ? " and then empty the trash"
+                                                                  : "");
+}
+
+/* A notice: nothing can bring the data back, and the library does not need it. */
+void verdict_rule_trash_damaged(const struct verdict_facts *f, struct problem_list *p)
+{
+    const uint64_t count = f->lost_in_trash_count;
+    char path[2 * VERDICT_PATH_BYTES];
+
+    if (count == 0 || !verdict_has_only_unneeded_loss(f))
+        return;
+    problem_begin(p, VERDICT_OK, "trash_damaged", "%" PRIu64 " file%s in the trash %s damaged",
+                  count, plural(count), is_are(count));
+    problem_set_files(p, f->lost_in_trash, count);
+    problem_add_consequence(p, "These deleted or earlier versions cannot be restored completely. "
+                               "No file of the library is affected");
+    for (const struct vs_json *held = vs_json_first(f->lost_and_held); held != NULL;
+         held = vs_json_next(held)) {
+        snprintf(path, sizeof(path), "%s/%s", f->mountpoint, vs_json_text(held));
+        problem_add_remedy(p, "If you need no held version of this file, run:");
+        problem_add_command(p, "vstackfs trash release %s", path);
+    }
+    remedy_empty_trash(f, p, "Those that are not held expire by themselves. To delete them now,");
 }
 
 void verdict_rule_held_space(const struct verdict_facts *f, struct problem_list *p)

@@ -7,9 +7,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ROW_BYTES        8192
-#define PATH_COLUMNS_MAX 60 /* A longer path shifts only its own row. */
-#define DAY_S            UINT64_C(86400)
+#define ROW_BYTES           8192
+#define PATH_COLUMNS_MAX    60 /* A longer path shifts only its own row. */
+#define TRASH_PERCENT_SHOWN 10 /* of the capacity */
+#define DAY_S               UINT64_C(86400)
 
 struct row {
     char text[ROW_BYTES];
@@ -112,9 +113,10 @@ static void add_tolerance(struct lines *l, const struct vs_json *status)
     add_fact(l, "survives", &r);
 }
 
-static void add_space(struct lines *l, const struct vs_json *space)
+static void add_space(struct lines *l, const struct vs_json *space, uint64_t trash_bytes)
 {
     const uint64_t used = number(space, "file_bytes"), free_bytes = number(space, "room_bytes");
+    const uint64_t taken = used + (trash_bytes < free_bytes ? trash_bytes : free_bytes);
     char span[TIME_SPAN_BYTES];
     struct row r = { "" };
 
@@ -125,7 +127,11 @@ static void add_space(struct lines *l, const struct vs_json *space)
         add_fact(l, "space", &r);
         return;
     }
-    append(&r, "%u %% full; ", percent_of(used, used + free_bytes));
+    append(&r, "%u %% full", percent_of(used, used + free_bytes));
+    /* The trash counts as free, because it yields to new files. It does not yield to a repair. */
+    if (percent_of(taken - used, used + free_bytes) >= TRASH_PERCENT_SHOWN)
+        append(&r, ", %u %% with the trash", percent_of(taken, used + free_bytes));
+    append(&r, "; ");
     append_size(&r, free_bytes);
     append(&r, " free");
     if (number(space, "days_left") > 1)
@@ -251,7 +257,7 @@ void status_view_facts(struct lines *l, const struct vs_json *status, int64_t no
     const struct vs_json *mirror = vs_json_first(vs_json_get(status, "mirrors"));
 
     add_tolerance(l, status);
-    add_space(l, vs_json_get(status, "space"));
+    add_space(l, vs_json_get(status, "space"), number(vs_json_get(status, "trash"), "bytes"));
     add_files(l, status);
     if (mirror == NULL && has(status, "files"))
         lines_add(l, "  %-9s none", "mirror");

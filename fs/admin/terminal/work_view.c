@@ -96,7 +96,7 @@ static bool replace_step(struct work *w, const struct vs_json *status,
     take_repair(w, r);
     if (!require_state(w, find_node(status, w->node), "up") || !is_settled(r, elapsed_ms))
         return false;
-    if (past_number(status, "chunks_lost") > 0 || strcmp(text_of(status, "state"), "lost") == 0)
+    if (strcmp(text_of(status, "state"), "lost") == 0)
         SET_TEXT(w->obstacle, "some files have too few fragments to be rebuilt");
     return w->obstacle[0] == '\0' && r->waiting == 0 && !r->is_counting &&
            past_number(status, "chunks_degraded") == 0;

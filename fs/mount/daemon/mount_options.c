@@ -186,7 +186,7 @@ static const struct conf_option options[] = {
     { "--alert-interval SECONDS", conf_number, AT(alert_interval_s),
       "Time between checks for alerts. Default: 30.", .min = 1, 86400 },
     { "--alert-file-names", conf_switch, AT(alerts.names_files),
-      "Name the files that cannot be read in alerts." },
+      "Let alerts name files and folders, such as those that cannot be read." },
     { "--heartbeat-url URL", conf_text, AT(alerts.heartbeat_url),
       "Request URL after each check, so that a service notices when the mount stops." },
     { "--heartbeat-url-file FILE", set_path, AT(alerts.heartbeat_url_file),

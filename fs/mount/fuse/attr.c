@@ -2,6 +2,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
+#include "fs/mount/fuse/report_reader.h"
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/write/statfs.h"
 #include <stdatomic.h>
@@ -99,7 +100,10 @@ static void getattr_done(struct meta_req *m)
 
 static int getattr_control(struct fuse_call *c)
 {
-    return files_found_gone(control_getattr(c->fs, c->ino, &c->attr));
+    struct report_reader reader;
+
+    return files_found_gone(
+        control_getattr(c->fs, fuse_report_reader(c, &reader), c->ino, &c->attr));
 }
 
 static void answer_attr(struct fuse_call *c)

@@ -255,7 +255,7 @@ static int list_provisional_attr(struct listing *l, const struct provisional_nam
 
     *ret = (struct ns_attr){ .ino = p->ino, .mode = p->mode };
     if (control_owns(p->ino))
-        return control_getattr(fs, p->ino, ret);
+        return control_getattr(fs, &reader_outside, p->ino, ret);
     i = inode_find(fs->inodes, p->ino);
     r = i != NULL ? names_attr(fs, i, ret) : -ENOENT;
     if (r == 0 && ret->nlink == 0)

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/inflight.h"
+#include "fs/mount/fuse/report_reader.h"
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/read_report.h"
@@ -50,8 +51,10 @@ int fuse_file_opened(struct fuse_call *c)
 
 int fuse_file_open_control(struct fuse_call *c)
 {
+    struct report_reader caller;
+    const struct report_reader *reader = c->req != NULL ? fuse_report_reader(c, &caller) : NULL;
     struct file *f = calloc(1, sizeof(*f));
-    int r = f != NULL ? control_open(c->fs, c->ino, &f->control) : -ENOMEM;
+    int r = f != NULL ? control_open(c->fs, reader, c->ino, &f->control) : -ENOMEM;
 
     if (r < 0)
         free(f);

@@ -29,7 +29,7 @@ static int work_restore(struct fuse_call *c)
 {
     c->fs->ignore_uid = c->who.uid;
     c->fs->ignore_removed_until_ns = 0;
-    return control_getattr(c->fs, CONTROL_INO_IGNORE, &c->attr);
+    return control_getattr(c->fs, &reader_outside, CONTROL_INO_IGNORE, &c->attr);
 }
 
 static int work_create(struct fuse_call *c)

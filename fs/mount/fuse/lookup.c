@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
+#include "fs/mount/fuse/report_reader.h"
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/inode/provisional.h"
 #include <stdlib.h>
@@ -233,8 +234,11 @@ static void lookup_ask(struct lookup *l)
 
 static int lookup_control(struct fuse_call *c)
 {
+    struct report_reader reader;
+
     c->new_ino = c->ino;
-    return control_lookup(c->fs, c->ino, c->name, c->name_len, &c->attr);
+    return control_lookup(c->fs, fuse_report_reader(c, &reader), c->ino, c->name, c->name_len,
+                          &c->attr);
 }
 
 /* ---- lookup by inode number ---- */
@@ -300,10 +304,11 @@ static int number_inbox_node(struct fuse_call *c)
 
 static int lookup_number(struct fuse_call *c)
 {
+    struct report_reader reader;
     int r;
 
     if (control_owns(c->ino))
-        return control_getattr(c->fs, c->ino, &c->attr);
+        return control_getattr(c->fs, fuse_report_reader(c, &reader), c->ino, &c->attr);
     if (inode_is_inbox_node(c->ino))
         return number_inbox_node(c);
     r = number_getattr(c->fs, c->ino, &c->attr);

@@ -7,8 +7,10 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
+#include "fs/mount/fuse/report_reader.h"
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/caller.h"
+#include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/xattrs.h"
 #include "fs/mount/tree/file_acl.h"
 #include "fs/mount/tree/file_xattrs.h"
@@ -187,13 +189,41 @@ static bool xattr_known(const struct vsfs *fs, struct inode *i, const char *name
     return true;
 }
 
+/* The records of mirrors name their folders. `r` is the result of reading c->bytes. */
+static int hide_mirrored_folders(struct fuse_call *c, int r)
+{
+    struct report_reader reader;
+
+    if (r < 0 || !mirrors_is_attribute(c->name))
+        return r;
+    return mirrors_filter_attribute(c->fs, fuse_report_reader(c, &reader), c->name, &c->bytes);
+}
+
+static int work_get_mirror_record(struct fuse_call *c)
+{
+    struct meta_req q = { .op = META_GETXATTR,
+                          .stale_if_down = true,
+                          .ino = NS_INO_ROOT,
+                          .name = c->name,
+                          .name_len = c->name_len };
+    const int r = meta_call(c->fs->meta, &q);
+
+    c->bytes = q.bytes;
+    return hide_mirrored_folders(c, r);
+}
+
+static int work_get_in_snapshot(struct fuse_call *c)
+{
+    return hide_mirrored_folders(c, fuse_snapshot_xattr(c));
+}
+
 static int work_get_virtual(struct fuse_call *c)
 {
     struct inode *i = inode_resolve(c->fs->inodes, c->ino);
     int r = i != NULL ? xattrs_get(c->fs, i->ino, c->name, &c->bytes) : -ENOMEM;
 
     inode_put(c->fs->inodes, i);
-    return files_found_gone(r);
+    return files_found_gone(hide_mirrored_folders(c, r));
 }
 
 static void getxattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
@@ -227,12 +257,13 @@ static void snapshot_xattr_start(fuse_req_t req, fuse_ino_t ino, const char *nam
     if (c == NULL || (name != NULL && !fuse_call_name(c, name)))
         return;
     c->size = size;
-    fuse_call_start(c, FUSE_POOL_SNAPSHOTS, fuse_snapshot_xattr,
+    fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_get_in_snapshot,
                     name != NULL ? answer_bytes : answer_names);
 }
 
 void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t size)
 {
+    const bool is_virtual = name_begins(name, XATTRS_PREFIX);
     int r = name_check(name);
     struct fuse_call *c;
 
@@ -242,12 +273,13 @@ void fuse_call_getxattr(fuse_req_t req, fuse_ino_t ino, const char *name, size_t
         snapshot_xattr_start(req, ino, name, size);
     } else if (control_owns(ino)) {
         fuse_reply_err(req, ENODATA);
-    } else if (name_begins(name, XATTRS_PREFIX)) {
+    } else if (is_virtual || (ino == NS_INO_ROOT && mirrors_is_attribute(name))) {
         c = fuse_call_new(req, ino);
         if (c == NULL || !fuse_call_name(c, name))
             return;
         c->size = size;
-        fuse_call_start(c, FUSE_POOL_REPORTS, work_get_virtual, answer_bytes);
+        fuse_call_start(c, FUSE_POOL_REPORTS,
+                        is_virtual ? work_get_virtual : work_get_mirror_record, answer_bytes);
     } else {
         getxattr_start(req, ino, name, size);
     }

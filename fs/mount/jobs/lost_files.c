@@ -10,6 +10,7 @@
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/mirror_records.h"
 #include "fs/mount/read/content.h"
+#include "meta/client/trash_read.h"
 #include "meta/client/tree_walk.h"
 #include "meta/inventory/census_keeper.h"
 #include <stdio.h>
@@ -27,6 +28,9 @@ struct walk {
     uint64_t mirrored[MIRRORS_MAX]; /* of the found files, for each of those */
     bool has_skipped;               /* whether a file or directory could not be read */
     int64_t until_ns;
+    struct trash_state trash;
+    struct vs_json *trashed, *held; /* paths */
+    uint64_t trashed_count;
 };
 
 static int compare_ids(const void *a, const void *b)
@@ -40,12 +44,11 @@ static bool is_lost(const struct walk *w, const struct vs_id *id)
 }
 
 /* Returns 1 if a chunk of the file is lost, otherwise 0 or an error. */
-static int file_needs_lost(struct walk *w, uint64_t ino)
+static int content_needs_lost(struct walk *w, uint64_t ino)
 {
     VS_AUTO_FREE struct mf_chunk *chunks = NULL;
     struct content *c = NULL;
     struct ns_attr attr;
-    struct vs_id probe;
     size_t count = 0;
     int r = content_load_wait(w->fs->meta, ino, &c, &attr);
 
@@ -55,6 +58,15 @@ static int file_needs_lost(struct walk *w, uint64_t ino)
     for (size_t i = 0; r == 0 && i < count; i++)
         if (is_lost(w, &chunks[i].id))
             return 1;
+    return r;
+}
+
+/* The same for a file of the library, whose probe chunk is replaced if only that is lost. */
+static int file_needs_lost(struct walk *w, uint64_t ino)
+{
+    const int r = content_needs_lost(w, ino);
+    struct vs_id probe;
+
     if (r == 0 && meta_probe_chunk(w->fs->meta, ino, &probe) == 1 && is_lost(w, &probe))
         media_worker_add(w->fs->media, ino, MEDIA_WORKER_AGAIN, NULL, 0);
     return r == -ENOENT ? 0 : r;
@@ -136,6 +148,43 @@ static bool walk_all(struct walk *w)
     return tree_walk_run(&library, NS_INO_ROOT) == 0 && !w->has_skipped && walk_has_time(w);
 }
 
+static int visit_trashed(struct trash_scan *scan, const struct trash_record *t)
+{
+    struct walk *w = scan->arg;
+    char path[TRASH_PATH_BYTES_MAX + 1];
+
+    if (!walk_has_time(w))
+        return 1;
+    if (!trash_is_item(t) || !S_ISREG(t->mode) || trash_is_in_metadata(t))
+        return 0;
+    if (content_needs_lost(w, trash_kept_ino(t)) != 1)
+        return 0;
+    w->trashed_count++;
+    if (t->place.path_len == 0)
+        return 0;
+    snprintf(path, sizeof(path), "%.*s", (int)t->place.path_len, t->place.path);
+    if (vs_json_count(w->trashed) < LOST_FILES_NAMED)
+        vs_json_add_text(w->trashed, path);
+    if (trash_hold_of(&w->trash, t) != TRASH_HOLD_NONE && vs_json_count(w->held) < LOST_FILES_NAMED)
+        vs_json_add_text(w->held, path);
+    return 0;
+}
+
+static void add_trashed(struct walk *w, struct vs_json *j)
+{
+    struct trash_scan scan = { .from = 1, .arg = w };
+
+    if (trash_state_read(w->fs->meta, &w->trash) < 0 || w->trash.files == 0)
+        return;
+    scan.to = w->trash.next_seq;
+    w->trashed = vs_json_array();
+    w->held = vs_json_array();
+    (void)trash_log_scan(w->fs->meta, &scan, visit_trashed);
+    vs_json_set(j, "lost_in_trash", w->trashed);
+    vs_json_set(j, "lost_and_held", w->held);
+    vs_json_set_u64(j, "lost_in_trash_count", w->trashed_count);
+}
+
 static int64_t members_set(struct vs_json *j, struct vs_json *named, uint64_t count,
                            bool is_complete)
 {
@@ -159,6 +208,8 @@ static int64_t add_until(struct vsfs *fs, const struct vs_id *lost, size_t count
     is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
     name_best_mirror(&w, j);
     vs_json_free(records);
+    if (is_complete && w.found == 0)
+        add_trashed(&w, j);
     return members_set(j, w.named, w.found, is_complete);
 }
 
@@ -174,11 +225,13 @@ static char *describe(void *arg, const struct vs_id *lost, size_t count)
     struct vsfs *fs = arg;
     struct vs_json *j = vs_json_object();
     const int64_t began_ns = vs_now_ns(fs->clock);
-    char *text = NULL;
+    const int64_t slow_ns = vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) / 2;
+    char *text;
 
     (void)add_until(fs, lost, count, INT64_MAX, j);
-    if (vs_now_ns(fs->clock) - began_ns > vs_timeout_ns(LOST_FILES_MS * VS_NS_PER_MS) / 2)
-        text = vs_json_print(j, false);
+    vs_json_set_u64(j, "chunks", count);
+    vs_json_set_bool(j, "slow", vs_now_ns(fs->clock) - began_ns > slow_ns);
+    text = vs_json_print(j, false);
     vs_json_free(j);
     return text;
 }
@@ -192,22 +245,54 @@ int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret)
     return census_keeper_new(ret, &config);
 }
 
-int64_t lost_files_add_described(const char *text, struct vs_json *status)
+static struct vs_json *copy_paths(const struct vs_json *from, const char *key)
 {
-    struct vs_json *j, *named;
-    bool is_complete = false;
-    uint64_t count = 0, mirrored = 0;
+    struct vs_json *paths = vs_json_array();
 
-    if (vs_json_parse(text, strlen(text), &j) < 0)
-        return 0;
-    named = vs_json_array();
-    for (const struct vs_json *n = vs_json_first(vs_json_get(j, "lost_files")); n != NULL;
+    for (const struct vs_json *n = vs_json_first(vs_json_get(from, key)); n != NULL;
          n = vs_json_next(n))
-        vs_json_add_text(named, vs_json_text(n));
+        vs_json_add_text(paths, vs_json_text(n));
+    return paths;
+}
+
+static int64_t add_described(const struct vs_json *j, struct vs_json *status)
+{
+    bool is_complete = false;
+    uint64_t count = 0, mirrored = 0, trashed;
+
     (void)vs_json_get_u64(j, "lost_files_count", &count);
     (void)vs_json_get_bool(j, "lost_files_complete", &is_complete);
     (void)vs_json_get_u64(j, "lost_files_mirrored", &mirrored);
     mirror_members_set(status, vs_json_get_text(j, "lost_files_mirror"), mirrored);
-    vs_json_free(j);
-    return members_set(status, named, count, is_complete);
+    if (vs_json_get_u64(j, "lost_in_trash_count", &trashed) == 0) {
+        vs_json_set(status, "lost_in_trash", copy_paths(j, "lost_in_trash"));
+        vs_json_set(status, "lost_and_held", copy_paths(j, "lost_and_held"));
+        vs_json_set_u64(status, "lost_in_trash_count", trashed);
+    }
+    return members_set(status, copy_paths(j, "lost_files"), count, is_complete);
+}
+
+int64_t lost_files_add_counted(struct vsfs *fs, const struct census_report *count,
+                               struct vs_json *status)
+{
+    uint64_t chunks = count->lost.len / sizeof(struct vs_id);
+    struct vs_json *described = NULL;
+    bool is_slow = false;
+    int64_t files;
+
+    if (count->lost_text != NULL)
+        (void)vs_json_parse(count->lost_text, strlen(count->lost_text), &described);
+    if (described == NULL && chunks == 0)
+        return 0;
+    (void)vs_json_get_bool(described, "slow", &is_slow);
+    if (chunks > 0 && !is_slow) {
+        files = lost_files_add(fs, (const void *)count->lost.data, chunks, status);
+    } else {
+        files = add_described(described, status);
+        (void)vs_json_get_u64(described, "chunks", &chunks);
+    }
+    vs_json_free(described);
+    if (chunks < count->census.lost) /* More were lost since the survey. */
+        vs_json_set_bool(status, "lost_files_complete", false);
+    return files;
 }

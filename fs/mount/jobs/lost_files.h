@@ -11,6 +11,8 @@
 #include "common/base/json.h"
 #include "fs/mount/inode/vsfs.h"
 
+struct census_report;
+
 #define LOST_FILES_NAMED 10
 #define LOST_FILES_MS    700 /* must fit between two deadlines of fs/mount/report/evidence.h */
 
@@ -20,14 +22,20 @@
  *   lost_files_complete  false: there may be more than were counted
  *   lost_files_mirror    the id of the mirror that has most of them, if any has one
  *   lost_files_mirrored  how many that has
- * Returns the number of files. */
+ * If the library has none of them, the trash is searched too:
+ *   lost_in_trash        up to LOST_FILES_NAMED paths of deleted files and earlier versions
+ *   lost_in_trash_count  their number
+ *   lost_and_held        the same paths for those that are held
+ * Returns the number of files in the library. */
 int64_t lost_files_add(struct vsfs *fs, const struct vs_id *lost, size_t count,
                        struct vs_json *status);
 
-/* Make the census keeper of a mount. After a survey it does the same without a time limit. Unless
- * that is so quick that each status can do it, its reports have the members as a text, which
- * lost_files_add_described() adds to a status. -ENOMEM. */
+/* Make the census keeper of a mount. After a survey it does the same without a time limit, and its
+ * reports have the result. -ENOMEM. */
 int lost_files_keeper_new(struct vsfs *fs, struct census_keeper **ret);
-int64_t lost_files_add_described(const char *text, struct vs_json *status);
+/* Add the same members for a report of that keeper, if it has identified its lost chunks. The files
+ * are searched again if the report has the ids, and the last search was quick. */
+int64_t lost_files_add_counted(struct vsfs *fs, const struct census_report *count,
+                               struct vs_json *status);
 
 #endif

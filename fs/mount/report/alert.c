@@ -269,7 +269,8 @@ static void request_heartbeat_locked(struct alerts *a)
 static void watcher_run(struct vs_worker *w)
 {
     struct alerts *a = vs_container_of(w, struct alerts, watcher);
-    struct alert_status now = { .wants_files = a->config.names_files && a->is_confirming };
+    struct alert_status now = { .names_files = a->config.names_files,
+                                .wants_files = a->config.names_files && a->is_confirming };
     const bool is_known = a->check(a->check_arg, &now);
     const bool is_low = now.space_warning[0] != '\0';
     VS_LOCK_SCOPE(&a->lock);

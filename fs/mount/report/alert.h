@@ -22,6 +22,7 @@
 #define ALERT_QUEUE_MAX   16
 
 struct alert_status {
+    bool names_files; /* argument of the check: the verdict may name files and folders */
     bool wants_files; /* argument of the check: search for lost files, although that takes time */
     struct verdict verdict;
     char nodes[ALERT_NODES_BYTES]; /* names of the nodes with a fault, separated by spaces */
@@ -41,7 +42,7 @@ struct alert_config {
     const char *url_file; /* has the URL, instead of `url` */
     const char *heartbeat_url, *heartbeat_url_file;
     const char *mountpoint;
-    bool names_files;       /* Receivers may see the paths of lost files. */
+    bool names_files;       /* Receivers may see the names of files and folders. */
     unsigned space_percent; /* see struct space_watch */
     unsigned interval_ms;   /* between checks; 0: 30 s */
     unsigned retry_ms;      /* first pause after a failed delivery; 0: 1 s */

@@ -63,12 +63,13 @@ void alert_status_read(struct alert_status *s, const struct vs_json *report)
 
 bool alert_check_mount(void *arg, struct alert_status *ret)
 {
-    struct vs_json *report = status_json_with_verdict(arg, true, &ret->verdict);
+    const struct report_reader *reader = ret->names_files ? &reader_admin : &reader_outside;
+    struct vs_json *report = status_json_with_verdict(arg, reader, true, &ret->verdict);
 
     if (ret->wants_files && ret->verdict.state == VERDICT_LOST &&
         vs_json_get(report, "lost_files") == NULL) {
         vs_json_free(report);
-        report = status_json_with_verdict(arg, false, &ret->verdict);
+        report = status_json_with_verdict(arg, reader, false, &ret->verdict);
     }
     alert_status_read(ret, report);
     vs_json_free(report);

@@ -42,6 +42,7 @@
 #include "fs/mount/report/control_gc.h"
 #include "fs/mount/report/drill.h"
 #include "fs/mount/report/history.h"
+#include "fs/mount/report/inbox_report.h"
 #include "fs/mount/report/live.h"
 #include "fs/mount/report/metrics.h"
 #include "fs/mount/report/status.h"
@@ -103,38 +104,40 @@ static int control_text_add(struct vs_buf *to, struct vs_json *j)
     return r < 0 ? r : vs_buf_append(to, "\n", 1, CONTROL_TEXT_BYTES_MAX);
 }
 
-static int control_status(struct vsfs *fs, struct vs_buf *ret)
+static int control_status(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
     int r;
-    struct vs_json *j = status_json(fs, &r);
+    struct vs_json *j = status_json(fs, reader, &r);
 
     return r < 0 ? r : control_text_add(ret, j);
 }
 
-static int control_inbox(struct vsfs *fs, struct vs_buf *ret)
+static int control_inbox(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
-    return control_text_add(ret, inbox_list(fs));
+    return control_text_add(ret, inbox_report_json(fs, reader));
 }
 
-static int control_live(struct vsfs *fs, struct vs_buf *ret)
+static int control_live(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
     int r;
-    struct vs_json *j = live_json(fs, &r);
+    struct vs_json *j = live_json(fs, reader, &r);
 
     return r < 0 ? r : control_text_add(ret, j);
 }
 
-static int control_history(struct vsfs *fs, struct vs_buf *ret)
+static int control_history(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
+    (void)reader;
     return control_text_add(ret, history_json(fs));
 }
 
-static int control_metrics(struct vsfs *fs, struct vs_buf *ret)
+static int control_metrics(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
     struct vs_metrics_text t = { .buf = ret };
     int r;
-    struct vs_json *j = live_json(fs, &r);
+    struct vs_json *j = live_json(fs, &reader_outside, &r);
 
+    (void)reader;
     if (r < 0)
         return r;
     metrics_write(&t, j);
@@ -209,7 +212,8 @@ static void control_text_attr(struct control_text *t, struct ns_attr *ret)
     control_text_put(t);
 }
 
-int control_getattr(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
+int control_getattr(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                    struct ns_attr *ret)
 {
     control_text_fn *make = control_maker(ino);
     struct control_text *t;
@@ -217,20 +221,22 @@ int control_getattr(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
 
     if (r < 0 || make == NULL || ino == control_number(ino))
         return r;
-    r = control_text_get(fs, ino, make, false, &t);
+    r = control_text_get(fs, reader, ino, make, false, &t);
     if (r == 0)
         control_text_attr(t, ret);
     return vs_err_to_errno(r);
 }
 
-static int control_find(struct vsfs *fs, uint64_t ino, struct ns_attr *ret)
+static int control_find(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                        struct ns_attr *ret)
 {
     control_text_fn *make = control_maker(ino);
     struct control_text *t;
     int r = control_attr(fs, ino, ret);
 
     /* If the text cannot be made, the name still exists, and the open reports the error. */
-    if (r == 0 && make != NULL && control_text_new(fs, ino, CONTROL_INO_STEP, make, &t) == 0)
+    if (r == 0 && make != NULL &&
+        control_text_new(fs, reader, ino, CONTROL_INO_STEP, make, &t) == 0)
         control_text_attr(t, ret);
     return r;
 }
@@ -245,19 +251,20 @@ int control_check_name(uint64_t parent, const char *name, size_t len, bool fresh
     return 0;
 }
 
-int control_lookup(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
-                   struct ns_attr *ret)
+int control_lookup(struct vsfs *fs, const struct report_reader *reader, uint64_t parent,
+                   const char *name, size_t len, struct ns_attr *ret)
 {
     if (parent == CONTROL_INO_DIR) {
         for (uint64_t i = 0; i < CONTROL_FILES; i++)
             if (name_is(name, len, control_files[i].name))
-                return control_find(fs, CONTROL_INO_FIRST + i, ret);
+                return control_find(fs, reader, CONTROL_INO_FIRST + i, ret);
         return -ENOENT;
     }
     if (!control_has_name(parent, name, len) || control_owns(parent) ||
         (parent == NS_INO_INBOX && !control_has_ignore(fs)))
         return -ENOENT;
-    return control_getattr(fs, parent == NS_INO_ROOT ? CONTROL_INO_DIR : CONTROL_INO_IGNORE, ret);
+    return control_getattr(fs, reader, parent == NS_INO_ROOT ? CONTROL_INO_DIR : CONTROL_INO_IGNORE,
+                           ret);
 }
 
 int control_readdir(struct vsfs *fs, uint64_t ino, struct ns_dirent *ret, unsigned max)
@@ -270,7 +277,7 @@ int control_readdir(struct vsfs *fs, uint64_t ino, struct ns_dirent *ret, unsign
         ret[n].cookie = n + 1;
         ret[n].name_len = (uint8_t)strlen(control_files[n].name);
         memcpy(ret[n].name, control_files[n].name, ret[n].name_len);
-        control_getattr(fs, CONTROL_INO_FIRST + n, &ret[n].attr);
+        control_attr(fs, CONTROL_INO_FIRST + n, &ret[n].attr);
     }
     return (int)n;
 }
@@ -283,20 +290,30 @@ static int control_say(struct control_file *f, struct vs_json *j)
 }
 
 /* Give an open file its text. If the lookup could not make one, it returned the plain inode number,
- * and the text is made for this open file alone. */
-static int control_open_text(struct vsfs *fs, struct control_file *f, control_text_fn *make)
+ * and the text is made for this open file alone. So it is if the number is that of another
+ * reader's text, as a file handle can be. */
+static int control_open_text(struct vsfs *fs, const struct report_reader *reader,
+                             struct control_file *f, control_text_fn *make)
 {
+    const bool is_reopened = reader == NULL;
     int r;
 
+    if (is_reopened)
+        reader = &reader_outside;
     if (f->ino == control_number(f->ino))
-        return make(fs, &f->text);
-    r = control_text_get(fs, f->ino, make, true, &f->made);
-    return r < 0 ? r
-                 : vs_buf_append(&f->text, f->made->bytes.data, f->made->bytes.len,
-                                 CONTROL_TEXT_BYTES_MAX);
+        return make(fs, reader, &f->text);
+    r = control_text_get(fs, reader, f->ino, make, true, &f->made);
+    if (r < 0)
+        return r;
+    if (!is_reopened && !report_reader_equals(&f->made->reader, reader)) {
+        control_text_put(vs_take(&f->made));
+        return make(fs, reader, &f->text);
+    }
+    return vs_buf_append(&f->text, f->made->bytes.data, f->made->bytes.len, CONTROL_TEXT_BYTES_MAX);
 }
 
-int control_open(struct vsfs *fs, uint64_t ino, struct control_file **ret)
+int control_open(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                 struct control_file **ret)
 {
     control_text_fn *make = control_maker(ino);
     struct control_file *f;
@@ -311,7 +328,7 @@ int control_open(struct vsfs *fs, uint64_t ino, struct control_file **ret)
     f->ino = ino;
     pthread_mutex_init(&f->lock, NULL);
     if (make != NULL)
-        r = control_open_text(fs, f, make);
+        r = control_open_text(fs, reader, f, make);
     if (r < 0) {
         control_close(f);
         return vs_err_to_errno(r);

@@ -48,9 +48,11 @@ bool control_has_ignore(const struct vsfs *fs);
  * snapshot, or -EINVAL for a new name in the inbox. */
 int control_check_name(uint64_t parent, const char *name, size_t len, bool fresh);
 
-int control_lookup(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
-                   struct ns_attr *ret);
-int control_getattr(struct vsfs *fs, uint64_t ino, struct ns_attr *ret);
+/* A text that these make has only the names that `reader` may see. */
+int control_lookup(struct vsfs *fs, const struct report_reader *reader, uint64_t parent,
+                   const char *name, size_t len, struct ns_attr *ret);
+int control_getattr(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                    struct ns_attr *ret);
 /* List the whole directory: at most CONTROL_ENTRIES_MAX entries, with cookies from 1 on and `attr`.
  * Returns their number. */
 int control_readdir(struct vsfs *fs, uint64_t ino, struct ns_dirent *ret, unsigned max);
@@ -65,7 +67,9 @@ struct control_file {
     _Atomic bool is_of_page;   /* The web server has written to it (fs/mount/point/page_mark.h). */
     struct drill *drill; /* that was begun here (fs/mount/report/drill.h), or NULL; under `lock` */
 };
-int control_open(struct vsfs *fs, uint64_t ino, struct control_file **ret);
+/* `reader` is NULL for a handle that the previous worker has opened. */
+int control_open(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                 struct control_file **ret);
 /* Say whether reads must bypass the page cache, because the size of the file differs from its
  * text. */
 bool control_is_direct(const struct control_file *f);

@@ -72,7 +72,8 @@ void control_text_put(struct control_text *t)
 }
 
 /* Make a text with one reference, which is not in the list yet. */
-static int text_make(struct vsfs *fs, control_text_fn *make, struct control_text **ret)
+static int text_make(struct vsfs *fs, const struct report_reader *reader, control_text_fn *make,
+                     struct control_text **ret)
 {
     struct control_text *t = calloc(1, sizeof(*t));
     int64_t start_ns = vs_now_ns(&vs_clock_system), end_ns;
@@ -83,7 +84,8 @@ static int text_make(struct vsfs *fs, control_text_fn *make, struct control_text
     t->fs = fs;
     t->refs = 1;
     t->made = vsfs_now(fs);
-    r = make(fs, &t->bytes);
+    t->reader = *reader;
+    r = make(fs, reader, &t->bytes);
     if (r < 0) {
         text_free(t);
         return r;
@@ -97,13 +99,16 @@ static int text_make(struct vsfs *fs, control_text_fn *make, struct control_text
 }
 
 /* Return a text of this file that was just made, or NULL. The caller holds the lock. */
-static struct control_text *text_fresh(struct vsfs *fs, uint64_t first, uint64_t step)
+static struct control_text *text_fresh(struct vsfs *fs, const struct report_reader *reader,
+                                       uint64_t first, uint64_t step)
 {
     int64_t now_ns = vs_now_ns(&vs_clock_system);
     struct control_text *t;
 
     vs_list_each (t, &texts.list, link) {
-        if (t->fs == fs && (t->ino - first) % step == 0 &&
+        const bool is_same_file = t->fs == fs && (t->ino - first) % step == 0;
+
+        if (is_same_file && report_reader_equals(&t->reader, reader) &&
             now_ns < (t->opened ? t->shared_until_ns : t->fresh_until_ns))
             return text_ref(t);
     }
@@ -124,8 +129,8 @@ static struct control_text *text_find(struct vsfs *fs, uint64_t ino, bool open)
     return NULL;
 }
 
-int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool open,
-                     struct control_text **ret)
+int control_text_get(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                     control_text_fn *make, bool open, struct control_text **ret)
 {
     struct control_text *t, *there;
     int r;
@@ -134,7 +139,7 @@ int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool 
     t = text_find(fs, ino, open);
     pthread_mutex_unlock(&texts.lock);
     if (t == NULL) {
-        r = text_make(fs, make, &t);
+        r = text_make(fs, reader, make, &t);
         if (r < 0)
             return r;
         VS_LOCK_SCOPE(&texts.lock);
@@ -161,18 +166,18 @@ static uint64_t next_text_number(void)
     return worker * TEXTS_PER_WORKER + ++texts.made;
 }
 
-int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_text_fn *make,
-                     struct control_text **ret)
+int control_text_new(struct vsfs *fs, const struct report_reader *reader, uint64_t first,
+                     uint64_t step, control_text_fn *make, struct control_text **ret)
 {
     struct control_text *t;
     uint64_t ino;
 
     pthread_mutex_lock(&texts.lock);
-    t = text_fresh(fs, first, step);
+    t = text_fresh(fs, reader, first, step);
     ino = first + step * (t == NULL ? next_text_number() : 0);
     pthread_mutex_unlock(&texts.lock);
     if (t == NULL)
-        return control_text_get(fs, ino, make, false, ret);
+        return control_text_get(fs, reader, ino, make, false, ret);
     *ret = t;
     return 0;
 }

@@ -16,7 +16,7 @@
 #include "common/base/buf.h"
 #include "common/base/list.h"
 #include "fs/mount/inode/handover.h"
-#include "fs/mount/inode/vsfs.h"
+#include "fs/mount/report/reader.h"
 
 #define CONTROL_TEXTS_IDLE_MAX 16 /* number of texts that are kept although they are not open */
 
@@ -24,6 +24,7 @@ struct control_text {
     uint64_t ino;
     struct ns_time made;
     struct vs_buf bytes;
+    struct report_reader reader; /* for whom it was made; nobody else may get its bytes */
     /* private to control_text.c from here on, and guarded by its lock */
     struct vsfs *fs;
     struct vs_list link;
@@ -36,17 +37,18 @@ struct control_text {
 };
 
 /* Appends the current text of the file. */
-typedef int control_text_fn(struct vsfs *fs, struct vs_buf *ret);
+typedef int control_text_fn(struct vsfs *fs, const struct report_reader *reader,
+                            struct vs_buf *ret);
 
 /* Make a text with a new number, which is `first` plus a multiple of `step`. A text that was made a
- * moment ago and not opened yet is used again. The caller gets a reference. Errors are those of
- * `make`. */
-int control_text_new(struct vsfs *fs, uint64_t first, uint64_t step, control_text_fn *make,
-                     struct control_text **ret);
-/* Return the text of this number with a reference. If it was freed, it is made again. `open` says
- * that it is for an open file. */
-int control_text_get(struct vsfs *fs, uint64_t ino, control_text_fn *make, bool open,
-                     struct control_text **ret);
+ * moment ago for this reader, and not opened yet, is used again. The caller gets a reference.
+ * Errors are those of `make`. */
+int control_text_new(struct vsfs *fs, const struct report_reader *reader, uint64_t first,
+                     uint64_t step, control_text_fn *make, struct control_text **ret);
+/* Return the text of this number with a reference. If it was freed, it is made again, for `reader`.
+ * `open` says that it is for an open file. */
+int control_text_get(struct vsfs *fs, const struct report_reader *reader, uint64_t ino,
+                     control_text_fn *make, bool open, struct control_text **ret);
 void control_text_put(struct control_text *t); /* NULL is allowed. */
 
 /* Leave the texts of open files to the next worker (fs/mount/inode/handover.h), whose own would

@@ -36,7 +36,8 @@ struct task {
     struct vsfs *fs;
     int64_t started_ns;
     int status;
-    bool is_full, is_recent_enough;
+    struct report_reader reader;
+    bool is_full, is_recent_enough, is_held_folder_hidden;
     struct meta_stats stats;
     struct trash_state trash;
     struct trash_library trash_library;
@@ -155,6 +156,30 @@ static void run_census(struct timed_call *c)
                                   &t->count);
 }
 
+static bool is_lost_file_shown(struct name_filter *filter, const struct vs_json *path)
+{
+    return vs_json_text(path) != NULL && name_filter_finds(filter, vs_json_text(path));
+}
+
+/* The path of a deleted file may now lead through other directories than those that protected it.
+ * `vstackfs trash ls` shows users their entries. */
+static bool is_trashed_file_shown(struct name_filter *filter, const struct vs_json *path)
+{
+    (void)path;
+    return filter->reader->kind == READER_ADMIN;
+}
+
+static void hide_names(struct task *t)
+{
+    struct name_filter filter = { .fs = t->fs, .reader = &t->reader };
+
+    t->is_held_folder_hidden = t->alarm.files > 0 && !name_filter_allows(&filter, t->alarm.folder);
+    name_filter_apply(&filter, t->report, "lost_files", is_lost_file_shown);
+    name_filter_apply(&filter, t->report, "lost_in_trash", is_trashed_file_shown);
+    name_filter_apply(&filter, t->report, "lost_and_held", is_trashed_file_shown);
+    mirrors_hide_sources(&filter, t->report);
+}
+
 static void run_details(struct timed_call *c)
 {
     struct task *t = task_of(c);
@@ -179,11 +204,8 @@ static void run_details(struct timed_call *c)
     (void)mirrors_add(fs, j);
     t->failed_nodes = failed_nodes_describe(fs);
     t->machines = cluster_file_machines(fs->opt.cluster_file);
-    if (t->count.lost.len > 0)
-        t->lost_files = lost_files_add(fs, (const void *)t->count.lost.data,
-                                       t->count.lost.len / sizeof(struct vs_id), j);
-    else if (t->count.lost_text != NULL)
-        t->lost_files = lost_files_add_described(t->count.lost_text, j);
+    t->lost_files = lost_files_add_counted(fs, &t->count, j);
+    hide_names(t);
 }
 
 /* ---- collecting ---- */
@@ -198,11 +220,15 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     f->trash_held_since_s = t->alarm.since_s;
     f->trash_quiet_bytes = t->alarm.quiet_bytes;
     (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
-    f->has_trash = s->bytes > 0;
+    f->trash_days = s->days;
+    f->trash_bytes = s->bytes;
+    f->trash_held_bytes = s->held_bytes;
     f->node_keeping_space = trash_keeper_node_keeping_space(t->fs->trash);
     f->is_policy_hold = t->alarm.cause == TRASH_HOLD_POLICY;
     f->is_mass_change = t->alarm.cause == TRASH_HOLD_MASS;
-    snprintf(e->held_in, sizeof(e->held_in), "%s", holds_whole_library ? "" : t->alarm.folder);
+    f->is_held_folder_hidden = t->is_held_folder_hidden && !holds_whole_library;
+    snprintf(e->held_in, sizeof(e->held_in), "%s",
+             holds_whole_library || f->is_held_folder_hidden ? "" : t->alarm.folder);
     f->trash_held_in = e->held_in;
     if (trash_clock_is_behind(&t->trash_clock, now_s) &&
         !trash_clock_needs_redating(&t->trash_clock, now_s))
@@ -247,7 +273,6 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     e->failed_nodes = t->failed_nodes;
     e->machines = t->machines;
     add_trash_facts(t, e, f);
-    f->holds_deleted_chunks = t->stats.brake[0] != '\0' && t->stats.released_waiting > 0;
     memcpy(e->setting, t->setting, sizeof(e->setting));
     if (t->count.result == CENSUS_COUNTING)
         f->count = VERDICT_COUNT_RUNNING;
@@ -258,6 +283,10 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     f->chunks_lost = c->lost;
     f->chunks_gone = c->gone;
     f->lost_files = t->lost_files;
+    (void)vs_json_get_bool(e->report, "lost_files_complete", &f->are_lost_files_complete);
+    f->lost_in_trash = vs_json_get(e->report, "lost_in_trash");
+    f->lost_and_held = vs_json_get(e->report, "lost_and_held");
+    (void)vs_json_get_u64(e->report, "lost_in_trash_count", &f->lost_in_trash_count);
     f->lost_files_mirror = vs_json_get_text(e->report, "lost_files_mirror");
     (void)vs_json_get_u64(e->report, "lost_files_mirrored", &f->lost_files_mirrored);
     f->tolerates = c->tolerates;
@@ -270,11 +299,12 @@ static bool collect_details(struct task *t, int64_t began_ns, struct evidence *e
     return true;
 }
 
-void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e,
-                      struct verdict_facts *f)
+void evidence_collect(struct vsfs *fs, const struct report_reader *reader, bool is_recent_enough,
+                      struct evidence *e, struct verdict_facts *f)
 {
     const int64_t began_ns = vs_now_ns(&vs_clock_system);
-    struct task t = { .fs = fs, .is_recent_enough = is_recent_enough }, checked = t;
+    struct task t = { .fs = fs, .reader = *reader, .is_recent_enough = is_recent_enough };
+    struct task checked = t;
     struct task *disk = task_start(&fs->disk_checks, 1, run_disk_check, &t);
     struct task *stats = task_start(&fs->checks, ABANDONED_MAX, run_stats, &t);
     struct task *change =

@@ -10,7 +10,7 @@
 #define VS_FS_MOUNT_REPORT_EVIDENCE_H
 
 #include "common/base/err.h"
-#include "fs/mount/inode/vsfs.h"
+#include "fs/mount/report/reader.h"
 #include "meta/model/redundancy_rules.h"
 #include "meta/model/trash.h"
 #include "meta/report/verdict.h"
@@ -31,8 +31,9 @@ struct evidence {
 };
 
 /* Fill in `e`, and the facts about the metadata, its replicas and the chunks, which point into `e`.
- * `is_recent_enough` selects CENSUS_RECENT (meta/inventory/census_keeper.h). */
-void evidence_collect(struct vsfs *fs, bool is_recent_enough, struct evidence *e,
-                      struct verdict_facts *f);
+ * `is_recent_enough` selects CENSUS_RECENT (meta/inventory/census_keeper.h). Names that
+ * `reader` may not see are left out. */
+void evidence_collect(struct vsfs *fs, const struct report_reader *reader, bool is_recent_enough,
+                      struct evidence *e, struct verdict_facts *f);
 
 #endif

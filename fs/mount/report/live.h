@@ -14,11 +14,11 @@
 #define VS_FS_MOUNT_REPORT_LIVE_H
 
 #include "common/base/json.h"
-#include "fs/mount/inode/vsfs.h"
+#include "fs/mount/report/reader.h"
 
 #define LIVE_LIST_MAX 256
 
 /* Make the report. NULL and a negative *ret_status: the metadata cannot be reached. */
-struct vs_json *live_json(struct vsfs *fs, int *ret_status);
+struct vs_json *live_json(struct vsfs *fs, const struct report_reader *reader, int *ret_status);
 
 #endif

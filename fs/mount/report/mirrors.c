@@ -1,11 +1,14 @@
 /* mirrors: see the header. */
 #include "fs/mount/report/mirrors.h"
+#include "common/base/cleanup.h"
 #include "fs/mount/jobs/trash_keeper.h"
+#include "fs/mount/report/xattrs.h"
 #include "fs/mount/tree/file_info.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#define LIST_XATTR     XATTRS_PREFIX "mirrors"
 #define CATCH_UP_S     3600
 #define MISSED_NIGHT_S (INT64_C(2) * 86400) /* of running time, in which a run has been missed */
 
@@ -82,4 +85,52 @@ int mirrors_add(struct vsfs *fs, struct vs_json *report)
         vs_json_set_bool(record, "overdue", is_overdue(fs, record));
     }
     return r;
+}
+
+/* The record stays, because its mirror needs it also after the folder was renamed. */
+static void hide_source(struct name_filter *filter, struct vs_json *record)
+{
+    const char *source = vs_json_get_text(record, "source");
+
+    if (source == NULL || name_filter_allows(filter, source))
+        return;
+    vs_json_set_text(record, "source", READER_HIDDEN_PATH);
+    vs_json_set_bool(record, "source_hidden", true);
+}
+
+void mirrors_hide_sources(struct name_filter *filter, struct vs_json *report)
+{
+    const size_t count = vs_json_count(vs_json_get(report, "mirrors"));
+
+    for (size_t n = 0; n < count; n++)
+        hide_source(filter, vs_json_edit(report, "mirrors", n));
+}
+
+bool mirrors_is_attribute(const char *name)
+{
+    return strcmp(name, LIST_XATTR) == 0 ||
+           strncmp(name, MIRRORS_XATTR_PREFIX, strlen(MIRRORS_XATTR_PREFIX)) == 0;
+}
+
+int mirrors_filter_attribute(struct vsfs *fs, const struct report_reader *reader, const char *name,
+                             struct vs_buf *value)
+{
+    struct name_filter filter = { .fs = fs, .reader = reader };
+    VS_AUTO_FREE char *text = NULL;
+    struct vs_json *j;
+    int r;
+
+    if (reader->kind == READER_ADMIN || value->len == 0)
+        return 0;
+    r = vs_json_parse((const char *)value->data, value->len, &j);
+    if (r < 0)
+        return r == -ENOMEM ? r : 0; /* Otherwise it is no record. */
+    if (strcmp(name, LIST_XATTR) == 0)
+        mirrors_hide_sources(&filter, j);
+    else
+        hide_source(&filter, j);
+    text = vs_json_print(j, false);
+    vs_json_free(j);
+    value->len = 0;
+    return text != NULL ? vs_buf_append(value, text, strlen(text), XATTRS_TEXT_MAX) : -ENOMEM;
 }

@@ -8,10 +8,9 @@
 
 #include "common/base/json.h"
 #include "fs/mount/jobs/mirror_records.h"
+#include "fs/mount/report/reader.h"
 
 #define MIRRORS_IDENTITY_BYTES 72
-
-struct vsfs;
 
 /* Write "LIBRARY-INODE-CREATED-VERSION" in hexadecimal. LIBRARY is the creation time of the root,
  * and a directory has version 0. -EBUSY: the file has uncommitted data. */
@@ -21,5 +20,13 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
                              char ret[MIRRORS_IDENTITY_BYTES]);
 /* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
+/* In those records, hide each "source" that the reader may not see, and set "source_hidden". */
+void mirrors_hide_sources(struct name_filter *filter, struct vs_json *report);
+
+/* Say whether this attribute is the record of a mirror, or the list of all records. */
+bool mirrors_is_attribute(const char *name);
+/* Hide the sources in its value in the same way. -ENOMEM. */
+int mirrors_filter_attribute(struct vsfs *fs, const struct report_reader *reader, const char *name,
+                             struct vs_buf *value);
 
 #endif

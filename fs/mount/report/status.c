@@ -247,14 +247,15 @@ static void status_numbers(struct vs_json *j, struct vsfs *fs, uint64_t fragment
 }
 
 /* Only evidence_collect() may wait; all else must come from memory. */
-static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struct verdict *verdict)
+static struct vs_json *status_make(struct vsfs *fs, const struct report_reader *reader,
+                                   bool is_recent_enough, struct verdict *verdict)
 {
     struct verdict_facts f = { .count = VERDICT_COUNT_PENDING };
     struct vs_json *j, *nodes;
     uint64_t fragment_bytes = 0;
     struct evidence e;
 
-    evidence_collect(fs, is_recent_enough, &e, &f);
+    evidence_collect(fs, reader, is_recent_enough, &e, &f);
     j = e.report;
     status_facts(fs, j, &f);
     f.nodes = nodes = status_nodes(fs, e.failed_nodes, &fragment_bytes);
@@ -290,26 +291,27 @@ static struct vs_json *status_make(struct vsfs *fs, bool is_recent_enough, struc
     return j;
 }
 
-struct vs_json *status_json(struct vsfs *fs, int *ret_status)
+struct vs_json *status_json(struct vsfs *fs, const struct report_reader *reader, int *ret_status)
 {
     struct verdict verdict;
-    struct vs_json *j = status_make(fs, false, &verdict);
+    struct vs_json *j = status_make(fs, reader, false, &verdict);
 
     *ret_status = j != NULL ? 0 : -ENOMEM;
     return j;
 }
 
-struct vs_json *status_json_recent(struct vsfs *fs, int *ret_status)
+struct vs_json *status_json_recent(struct vsfs *fs, const struct report_reader *reader,
+                                   int *ret_status)
 {
     struct verdict verdict;
-    struct vs_json *j = status_make(fs, true, &verdict);
+    struct vs_json *j = status_make(fs, reader, true, &verdict);
 
     *ret_status = j != NULL ? 0 : -ENOMEM;
     return j;
 }
 
-struct vs_json *status_json_with_verdict(struct vsfs *fs, bool is_recent_enough,
-                                         struct verdict *ret)
+struct vs_json *status_json_with_verdict(struct vsfs *fs, const struct report_reader *reader,
+                                         bool is_recent_enough, struct verdict *ret)
 {
-    return status_make(fs, is_recent_enough, ret);
+    return status_make(fs, reader, is_recent_enough, ret);
 }

@@ -209,13 +209,35 @@ static void a_node_that_is_down_is_named_with_the_state_of_its_repair(void **sta
     check(x, "degraded", "node_down", "run: `vstackfs up --dir '/srv/my videos'`");
 }
 
-static void lost_chunks_of_no_file_are_explained_during_a_deletion_hold(void **state)
+static void a_loss_is_harmless_only_if_a_complete_search_finds_no_file(void **state)
 {
     struct fixture *x = *state;
 
     x->f.chunks_lost = x->f.chunks_gone = 1;
-    x->f.holds_deleted_chunks = true;
-    check(x, "lost", "chunks_lost", "no file needs counts until the deletion hold is released");
+    check(x, "lost", "chunks_lost", "Some files cannot be read");
+    x->f.are_lost_files_complete = true;
+    check(x, "ok", "none", "all is well");
+    x->f.lost_in_trash_count = 2;
+    check(x, "ok", "none", "2 files in the trash are damaged");
+    x->f.chunks_gone = 0; /* The disks can bring them back. */
+    node_set(x, 1, "state", "down");
+    check(x, "lost", "chunks_lost", "2 files in the trash cannot be read");
+}
+
+static void a_lack_of_space_names_the_trash_and_deletes_nothing(void **state)
+{
+    struct fixture *x = *state;
+
+    node_set(x, 1, "full", "");
+    check(x, "degraded", "node_full", "or delete files. Otherwise");
+    x->f.trash_days = 7;
+    check(x, "degraded", "node_full", "or delete files and then empty the trash");
+    x->f.trash_bytes = 1;
+    check(x, "degraded", "node_full", "`vstackfs trash empty --dry-run`");
+    x->f.trash_held_bytes = 1;
+    check(x, "degraded", "node_full", "until you release them");
+    x->f.repair.has_deletion_hold = true;
+    check(x, "degraded", "node_full", "deleting files frees nothing");
 }
 
 static void an_overdue_mirror_is_named_beside_any_other_cause(void **state)
@@ -411,7 +433,8 @@ int main(void)
         RULE(a_cluster_is_lost_by_the_count_of_its_leader_or_else_by_its_parity),
         RULE(a_shared_disk_is_a_fault_if_there_are_enough_disks),
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
-        RULE(lost_chunks_of_no_file_are_explained_during_a_deletion_hold),
+        RULE(a_loss_is_harmless_only_if_a_complete_search_finds_no_file),
+        RULE(a_lack_of_space_names_the_trash_and_deletes_nothing),
         RULE(a_hold_names_its_folder_in_each_remedy),
         RULE(an_overdue_mirror_is_named_beside_any_other_cause),
         RULE(each_problem_is_listed_and_a_consequence_of_another_is_not),

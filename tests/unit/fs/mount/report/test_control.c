@@ -23,9 +23,10 @@
 #define ROOT  NS_INO_ROOT
 #define INBOX NS_INO_INBOX
 
-static int make_nothing(struct vsfs *fs, struct vs_buf *ret)
+static int make_nothing(struct vsfs *fs, const struct report_reader *reader, struct vs_buf *ret)
 {
     (void)fs;
+    (void)reader;
     (void)ret;
     return 0;
 }
@@ -37,7 +38,7 @@ static void drop_idle_texts(void)
     struct control_text *t = NULL;
 
     for (unsigned n = 0; n < CONTROL_TEXTS_IDLE_MAX; n++) {
-        assert_int_equal(control_text_new(&other, 0, 1, make_nothing, &t), 0);
+        assert_int_equal(control_text_new(&other, &reader_admin, 0, 1, make_nothing, &t), 0);
         t->opened = true;
         control_text_put(t);
     }
@@ -59,7 +60,8 @@ static uint64_t ino_of(struct names_rig *r, const char *name)
 {
     struct ns_attr attr;
 
-    assert_int_equal(control_lookup(r->fs, CONTROL_INO_DIR, name, strlen(name), &attr), 0);
+    assert_int_equal(
+        control_lookup(r->fs, &reader_admin, CONTROL_INO_DIR, name, strlen(name), &attr), 0);
     return attr.ino;
 }
 
@@ -67,7 +69,7 @@ static struct control_file *open_file(struct names_rig *r, const char *name)
 {
     struct control_file *f = NULL;
 
-    assert_int_equal(control_open(r->fs, ino_of(r, name), &f), 0);
+    assert_int_equal(control_open(r->fs, &reader_admin, ino_of(r, name), &f), 0);
     return f;
 }
 
@@ -122,7 +124,7 @@ static void only_our_own_names_are_ours(void **state)
 
 static int lookup(struct names_rig *r, uint64_t parent, const char *name, struct ns_attr *ret)
 {
-    return control_lookup(r->fs, parent, name, strlen(name), ret);
+    return control_lookup(r->fs, &reader_admin, parent, name, strlen(name), ret);
 }
 
 static void what_is_there_is_found_with_its_rights(void **state)
@@ -160,10 +162,11 @@ static void the_folder_lists_what_can_be_found(void **state)
         struct ns_attr a;
 
         assert_int_equal(e[i].cookie, i + 1);
-        assert_int_equal(control_lookup(r->fs, CONTROL_INO_DIR, e[i].name, e[i].name_len, &a), 0);
+        assert_int_equal(
+            control_lookup(r->fs, &reader_admin, CONTROL_INO_DIR, e[i].name, e[i].name_len, &a), 0);
         assert_int_equal(control_number(a.ino), e[i].attr.ino);
         assert_int_equal(a.mode, e[i].attr.mode);
-        assert_int_equal(control_getattr(r->fs, a.ino, &a), 0);
+        assert_int_equal(control_getattr(r->fs, &reader_admin, a.ino, &a), 0);
         assert_int_equal(control_number(a.ino), e[i].attr.ino);
     }
     assert_int_equal(control_readdir(r->fs, CONTROL_INO_DIR, e, 1), 1);
@@ -177,10 +180,10 @@ static void other_numbers_are_nothing(void **state)
     struct ns_attr a;
 
     for (uint64_t ino = CONTROL_INO_BASE + 2; ino < CONTROL_INO_FIRST; ino++)
-        assert_int_equal(control_getattr(r->fs, ino, &a), -ENOENT);
-    assert_int_equal(control_getattr(r->fs, CONTROL_INO_FIRST + 7, &a), -ENOENT);
-    assert_int_equal(control_getattr(r->fs, UINT64_MAX, &a), -ENOENT);
-    assert_int_equal(control_open(r->fs, CONTROL_INO_FIRST + 7, &f), -ENOENT);
+        assert_int_equal(control_getattr(r->fs, &reader_admin, ino, &a), -ENOENT);
+    assert_int_equal(control_getattr(r->fs, &reader_admin, CONTROL_INO_FIRST + 7, &a), -ENOENT);
+    assert_int_equal(control_getattr(r->fs, &reader_admin, UINT64_MAX, &a), -ENOENT);
+    assert_int_equal(control_open(r->fs, &reader_admin, CONTROL_INO_FIRST + 7, &f), -ENOENT);
     assert_null(f);
     control_close(NULL);
 }
@@ -254,11 +257,11 @@ static void the_size_of_an_open_file_is_that_of_its_text(void **state)
     struct ns_attr a, b;
 
     assert_int_equal(lookup(r, CONTROL_INO_DIR, "inbox", &a), 0);
-    assert_int_equal(control_open(r->fs, a.ino, &old), 0);
+    assert_int_equal(control_open(r->fs, &reader_admin, a.ino, &old), 0);
     assert_int_equal(a.size, length(old));
     names_rig_put(r, INBOX, "film.mkv", "bytes");
     assert_int_equal(lookup(r, CONTROL_INO_DIR, "inbox", &b), 0);
-    assert_int_equal(control_open(r->fs, b.ino, &new), 0);
+    assert_int_equal(control_open(r->fs, &reader_admin, b.ino, &new), 0);
     assert_int_equal(b.size, length(new));
     assert_true(b.size > a.size);
     assert_int_not_equal(a.ino, b.ino); /* the kernel keeps their pages apart */
@@ -268,7 +271,7 @@ static void the_size_of_an_open_file_is_that_of_its_text(void **state)
 
         control_close(f);
     }
-    assert_int_equal(control_getattr(r->fs, a.ino, &a), 0);
+    assert_int_equal(control_getattr(r->fs, &reader_admin, a.ino, &a), 0);
     assert_int_equal(a.size, length(old));
     assert_false(control_is_direct(old));
     control_close(old);
@@ -287,7 +290,7 @@ static void an_open_finds_the_text_whose_size_was_told(void **state)
     }
     assert_int_equal(a.ino, b.ino);
     drop_idle_texts();
-    assert_int_equal(control_getattr(r->fs, a.ino, &b), 0); /* dropped: made again */
+    assert_int_equal(control_getattr(r->fs, &reader_admin, a.ino, &b), 0); /* dropped: made again */
     assert_int_equal(a.ino, b.ino);
     assert_int_equal(a.size, b.size);
 }
@@ -298,7 +301,7 @@ static void the_ignore_file_is_empty(void **state)
     struct control_file *f = NULL;
     struct vs_buf b = { 0 };
 
-    assert_int_equal(control_open(r->fs, CONTROL_INO_IGNORE, &f), 0);
+    assert_int_equal(control_open(r->fs, &reader_admin, CONTROL_INO_IGNORE, &f), 0);
     assert_int_equal(control_read(f, 0, 100, &b), 0);
     assert_int_equal(b.len, 0);
     assert_int_equal(control_write(r->fs, f, "x", 1), -EPERM);
@@ -319,7 +322,7 @@ static void the_status_opens_while_the_metadata_is_down(void **state)
 
     r->fs->meta = meta_twist_new(r->fs->meta);
     meta_twist_set(r->fs->meta, answer_down, NULL);
-    assert_int_equal(control_open(r->fs, ino_of(r, "status"), &f), 0);
+    assert_int_equal(control_open(r->fs, &reader_admin, ino_of(r, "status"), &f), 0);
     assert_non_null(memmem(f->text.data, f->text.len, "\"down\"", 6));
     control_close(f);
     meta_twist_set(r->fs->meta, NULL, NULL);

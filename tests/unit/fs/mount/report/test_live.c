@@ -19,7 +19,7 @@ static struct vs_json *live(struct names_rig *r)
 
     r->fs->opt.mountpoint = "/mnt/videos";
     r->fs->opt.data_dir = "/data";
-    j = live_json(r->fs, &e);
+    j = live_json(r->fs, &reader_admin, &e);
     assert_int_equal(e, 0);
     return j;
 }

@@ -27,7 +27,7 @@ static struct vs_json *status(struct rig *r)
 
     r->fs.opt.mountpoint = "/mnt/videos";
     r->fs.opt.data_dir = "/data";
-    j = status_json(&r->fs, &e);
+    j = status_json(&r->fs, &reader_admin, &e);
     assert_int_equal(e, 0);
     assert_non_null(j);
     return j;
