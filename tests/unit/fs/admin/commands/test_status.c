@@ -106,16 +106,16 @@ static void the_facts_are_summed_up_above_the_table_of_disks(void **state)
         "disk1\",\"serial\":\"ZX21K4QF\",\"fragments\":1,"
         "\"total_bytes\":4096,\"free_bytes\":1024,\"temperature_c\":31,\"idle\":true}]}");
     assert_int_equal(RUN(r, "status", "--mount", r->mount), 0);
-    assert_string_equal(r->out,
-                        "/m: ok: all is well\n\n"
-                        "  survives  the loss of any 2 of 12 disks, but not of this machine\n"
-                        "  space     75 % full; 1.0 KiB free, for about 14 months\n"
-                        "  files     48,210, 3.0 KiB; trash 1.0 KiB, kept up to 7 days\n"
-                        "  scheme    new files are stored as rs:3+2\n"
-                        "  mirror    none\n"
-                        "  scrub     not finished on all disks yet\n\n"
-                        "  disk   state    path    serial          size   full   temp\n"
-                        "  n1     up       /disk1  ZX21K4QF     4.0 KiB   75 %  31 °C  idle\n");
+    assert_string_equal(
+        r->out, "/m: ok: all is well\n\n"
+                "  survives  the loss of any 2 of 12 disks, but not of this machine\n"
+                "  space     75 % full, 100 % with the trash; 1.0 KiB free, for about 14 months\n"
+                "  files     48,210, 3.0 KiB; trash 1.0 KiB, kept up to 7 days\n"
+                "  scheme    new files are stored as rs:3+2\n"
+                "  mirror    none\n"
+                "  scrub     not finished on all disks yet\n\n"
+                "  disk   state    path    serial          size   full   temp\n"
+                "  n1     up       /disk1  ZX21K4QF     4.0 KiB   75 %  31 °C  idle\n");
 }
 
 int main(void)
