@@ -5,6 +5,7 @@
 #include "common/base/codec.h"
 #include "common/os/min_timeout.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/seal.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -102,9 +103,11 @@ void open_writers_respond(struct vsfs *fs, uint64_t *last_query)
     const int r = xattr_get(fs, 0, &value);
     struct vs_rd rd = vs_rd_init(value.data, value.len);
     const uint64_t query = vs_rd_u64(&rd);
+    const bool is_new = r == 0 && rd.err == 0 && query != *last_query;
 
-    if (r == 0 && rd.err == 0 && query != *last_query && add_own(fs, &w) == 0 &&
-        xattr_set(fs, fs->mount, query, &w) == 0)
+    if (is_new)
+        seal_await_commits(fs);
+    if (is_new && add_own(fs, &w) == 0 && xattr_set(fs, fs->mount, query, &w) == 0)
         *last_query = query;
     vs_buf_close(&value);
     open_writers_close(&w);
@@ -169,7 +172,7 @@ static int add_others(struct vsfs *fs, struct open_writers *w)
     int r = responses_take(fs, 0, &responded, w);
 
     /* A full metadata disk refuses the query, but not what an undo removes. */
-    if (r > 0 && !fs->is_viewer && !fs->opt.read_only && xattr_set(fs, 0, query, NULL) == 0) {
+    if (r > 0 && !fs->is_viewer && xattr_set(fs, 0, query, NULL) == 0) {
         do {
             usleep(POLL_US);
             r = responses_take(fs, query, &responded, w);

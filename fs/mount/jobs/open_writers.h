@@ -26,7 +26,8 @@ int open_writers_elsewhere(struct vsfs *fs, uint64_t ino);
 bool open_writers_has(const struct open_writers *w, uint64_t ino);
 void open_writers_close(struct open_writers *w);
 
-/* Respond to a query of another mount, unless it is *last_query, which is updated. */
+/* Respond to a query of another mount, unless it is *last_query, which is updated. The
+ * response also tells a mount that is making a seal that this one has seen it. */
 void open_writers_respond(struct vsfs *fs, uint64_t *last_query);
 
 #endif

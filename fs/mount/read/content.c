@@ -117,6 +117,14 @@ int content_made(struct content **ret, struct meta_client *meta, const struct ns
     return r;
 }
 
+bool content_has_head(const struct content *c, const struct ns_new_content *made)
+{
+    const bool are_manifests = c->kind == NS_CONTENT_CHUNKS && made->kind == NS_CONTENT_CHUNKS;
+
+    return are_manifests && c->bytes.len == made->bytes_len &&
+           memcmp(c->bytes.data, made->bytes, made->bytes_len) == 0;
+}
+
 static void content_loaded(struct meta_req *req)
 {
     struct content_load *l = vs_container_of(req, struct content_load, req);

@@ -56,6 +56,8 @@ void content_load(struct meta_client *meta, struct content_load *l);
  * the journal, without asking the metadata. -VS_ECORRUPT, -ENOMEM. */
 int content_made(struct content **ret, struct meta_client *meta, const struct ns_attr *attr,
                  const struct ns_new_content *made);
+/* Whether both are the same manifest. */
+bool content_has_head(const struct content *c, const struct ns_new_content *made);
 
 struct content *content_ref(struct content *c);
 void content_put(struct content *c); /* NULL is allowed. */

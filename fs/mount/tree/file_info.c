@@ -207,7 +207,7 @@ static int file_info_media(struct vsfs *fs, struct file_info *i)
     return r == -ENODATA ? 0 : r;
 }
 
-static bool file_is_uploading(struct vsfs *fs, uint64_t ino, struct ns_attr *provisional)
+bool file_is_uploading(struct vsfs *fs, uint64_t ino, struct ns_attr *provisional)
 {
     struct inode *in = inode_find(fs->inodes, ino);
     bool uploading;

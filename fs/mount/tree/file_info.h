@@ -50,6 +50,8 @@ struct file_info {
  * only `attr` is set. */
 int file_info_load(struct vsfs *fs, uint64_t ino, unsigned want, struct file_info *ret);
 void file_info_close(struct file_info *i);
+/* Whether this mount has uncommitted bytes of the file. A provisional file sets *provisional. */
+bool file_is_uploading(struct vsfs *fs, uint64_t ino, struct ns_attr *provisional);
 /* Say whether the file still exists with this content, so that a missing chunk is a loss. */
 bool file_info_is_current(struct vsfs *fs, const struct file_info *i);
 

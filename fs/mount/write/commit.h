@@ -52,6 +52,7 @@ struct commit {
     /* A partial commit (fs/mount/write/partial.c) pauses the tail instead of flushing it. */
     bool is_partial, is_paused;
     bool has_only_added; /* the new value of that field of the write state */
+    uint64_t seal_ns;    /* the same */
     bool keeps_tail;     /* whether the tail continues after the commit */
     bool
         ignores_staged; /* whether staged bytes and zeros are left out, so that nothing is stored */

@@ -80,6 +80,7 @@ struct wfile {
     bool mtime_set;
     struct ns_time mtime;
     uint64_t own_version; /* committed since the last open, so not kept by the trash; or 0 */
+    uint64_t seal_ns;     /* the seal that its commit has seen (fs/mount/write/history.h), or 0 */
     uint64_t epoch;       /* counts the replacements of the base */
 
     uint64_t size;
