@@ -17,7 +17,7 @@ static inline struct names_rig *srig_start(void **state, size_t events_max)
 {
     struct names_rig *r = trig_start(state);
 
-    srig = (struct snapshot_env){ r->fs, trash_index_new(r->fs->meta, events_max) };
+    srig = (struct snapshot_env){ .fs = r->fs, .index = trash_index_new(r->fs->meta, events_max) };
     return r;
 }
 

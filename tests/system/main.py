@@ -17,6 +17,7 @@ Needs root. See docs/TESTING.md.
 # - Content that has been below a directory with the policy `hold` stays until it is released. It must survive `trash
 #   empty`, expiry and exports, also after moves to other folders. (`--groups holds`)
 # - A snapshot shows the library as it was. Each step compares the snapshot of an earlier step with the model.
+#   Files that were open then must stay the same in it.
 # - A mirror keeps every version and whatever its user puts into it, and `mirror --restore` brings back all that it has
 #   made, from a disk or a second library. Runs and restores are killed, and DEST is changed. (`--groups mirrors`)
 # - `undo --damaged` reverts only the files with an alarm, and a mirror repairs a library that has lost three disks. A

@@ -68,7 +68,9 @@ class Moment:
     owed: dict = field(default_factory=dict)
     permissions: dict = field(default_factory=dict)
     snapshots: list = field(default_factory=list)  # names in .vstack/snapshots that must show this state
-    being_written: set = field(default_factory=set)  # paths
+    open_paths: set = field(default_factory=set)  # of files with writers
+    being_written: set = field(default_factory=set)  # the same, and those whose run of additions has gone on
+    first_read: dict = field(default_factory=dict)  # (snapshot, path): the content that it has shown
     vacated_names: set = field(default_factory=set)  # paths in CARDS from which a file has since been moved
 
 
@@ -171,8 +173,9 @@ class Model:
             if is_ordinary(path) and not file.writers and file.data:
                 was_protected = file.data in self.owed and self.owed[file.data].is_protected
                 self.owed[file.data] = Version(path, day, was_protected or path.split('/')[0] in self.archives)
-        moment = replace(self.moment(time, day, not has_writers), snapshots=snapshots,
-                         being_written={path for path, file in self.files.items() if file.writers})
+        open_paths = {path for path, file in self.files.items() if file.writers}
+        moment = replace(self.moment(time, day, not has_writers), snapshots=snapshots, open_paths=open_paths,
+                         being_written=open_paths)
         self.moments = self.moments[-30:] + [moment]
 
     # ---- the documented ways in which versions leave the trash ----

@@ -110,7 +110,7 @@ class World:
 
     # ---- reading the library ----
 
-    def scan(self, directories, mount=None):
+    def scan(self, directories, mount=None, may_be_unkept=lambda path: False):
         """Return {path: (inode, content)}. Files in the inbox may leave it meanwhile."""
         seen, pending = {}, list(directories)
         while pending:
@@ -126,6 +126,8 @@ class World:
                     os.close(fd)
             except OSError as error:
                 is_absent = error.errno in (errno.ENOENT, errno.ESTALE)
+                if error.errno == errno.EBUSY and may_be_unkept(path):
+                    continue
                 if not is_absent or not (path in directories or path.startswith('inbox/')):
                     raise OSError(error.errno, error.strerror, path) from None
         return seen
@@ -269,8 +271,14 @@ class World:
         moment, mount = dice.choice(self.model.moments), dice.choice(self.machine.mounts)
         for name in moment.snapshots:
             root = self.path(f'{SNAPSHOTS}/{name}', mount)
-            seen = self.despite_timeouts(lambda: self.scan(TOPS, root))
-            for path in sorted(filter(is_ordinary, {*seen, *moment.contents} - moment.being_written)):
+            # Only `now` makes writers keep a version. A file that was open then had its last committed content.
+            unsure = moment.open_paths if name.startswith('now-') else moment.being_written
+            seen = self.despite_timeouts(lambda: self.scan(TOPS, root, lambda path: not is_ordinary(path) or (
+                path in unsure and not name.startswith('now-'))))
+            for path in sorted(filter(is_ordinary, moment.open_paths & set(seen))):
+                if moment.first_read.setdefault((name, path), seen[path][1]) != seen[path][1]:
+                    raise Violation('a snapshot has changed', f'{name}/{path} has {describe(seen[path][1])}')
+            for path in sorted(filter(is_ordinary, {*seen, *moment.contents} - unsure)):
                 data, expected = seen[path][1] if path in seen else None, moment.contents.get(path)
                 if data != expected:
                     raise Violation('a snapshot differs from the history',

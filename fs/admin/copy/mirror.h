@@ -156,7 +156,8 @@ void mirror_preview(struct mirror *m);
 /* Point `source` to a snapshot of now, if the library has any. Returns the exit code. */
 int mirror_open_snapshot(struct mirror *m, const char *identity);
 /* Translate an error of reading the source. -EBUSY: the file was changed, and the trash does not
- * have its old content; -ECANCELED: the whole snapshot is gone, and the run must end. */
+ * record it; -ENODATA: its content has yielded; -ECANCELED: the whole snapshot is gone, and the run
+ * must end. */
 int mirror_snapshot_error(struct mirror *m, int error);
 
 /* ---- mirror_content.c ---- */

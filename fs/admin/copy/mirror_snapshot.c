@@ -41,8 +41,9 @@ int mirror_snapshot_error(struct mirror *m, int error)
 
     if (m->snapshot[0] == '\0' || (error != -ESTALE && error != -ENODATA))
         return error;
+    /* A copy without one file of the moment is not the state of that moment. */
     if (mirror_identity(m->source.sources->fd, identity) != -ESTALE)
-        return -EBUSY;
+        return error == -ENODATA ? error : -EBUSY;
     m->has_lost_snapshot = true;
     m->hold = "the snapshot that this run reads has left the trash; run it again";
     return -ECANCELED;

@@ -207,8 +207,7 @@ static int list_fetch(struct listing *l, uint64_t cookie)
     d->with_attr = l->plus;
     if (control_owns(d->ino)) {
         if (snapshot_owns(d->ino))
-            r = snapshot_readdir(fuse_snapshots(), d->ino, &d->snapshot, cookie, d->batch,
-                                 DIR_BATCH);
+            r = fuse_snapshot_readdir(l->c, d->ino, &d->snapshot, cookie, d->batch, DIR_BATCH);
         else
             r = cookie == 0 ? control_readdir(l->c->fs, d->ino, d->batch, DIR_BATCH) : 0;
         d->count = r > 0 ? (uint32_t)r : 0;

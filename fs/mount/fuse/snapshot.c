@@ -5,10 +5,12 @@
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/xattrs.h"
 #include <string.h>
+#include <unistd.h>
 
 /* The kernel is not notified when a snapshot expires. */
 #define CACHE_S         1.0
 #define XATTR_TRIES_MAX 8
+#define GROUPS_MAX      1024 /* further groups of the caller are ignored */
 
 static struct snapshot_env snapshots;
 static struct vs_worker indexer;
@@ -23,7 +25,7 @@ static void indexer_run(struct vs_worker *w)
 
 int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns)
 {
-    snapshots = (struct snapshot_env){ fs, trash_index_new(fs->meta, 0) };
+    snapshots = (struct snapshot_env){ .fs = fs, .index = trash_index_new(fs->meta, 0) };
     if (snapshots.index == NULL)
         return -ENOMEM;
     vs_worker_start(&indexer, "vs-trash-index", first_ns, pause_ns, indexer_run);
@@ -43,9 +45,42 @@ const struct snapshot_env *fuse_snapshots(void)
     return &snapshots;
 }
 
+/* ---- readers ---- */
+
+struct reader {
+    struct snapshot_env env;
+    struct acl_user user;
+    gid_t groups[GROUPS_MAX];
+};
+
+/* Return the snapshots as the caller may see them. The result points into `r`. */
+static const struct snapshot_env *env_of(const struct fuse_call *c, struct reader *r)
+{
+    int count;
+
+    if (c->who.uid == 0 || c->who.uid == getuid())
+        return &snapshots;
+    count = fuse_req_getgroups(c->req, GROUPS_MAX, r->groups);
+    r->user = (struct acl_user){ .uid = c->who.uid, .gid = c->who.gid, .groups = r->groups };
+    if (count > 0)
+        r->user.group_count = count < GROUPS_MAX ? (size_t)count : GROUPS_MAX;
+    r->env = snapshots;
+    r->env.reader = &r->user;
+    return &r->env;
+}
+
 /* ---- names and attributes ---- */
 
-/* A file that was being written at the point still changes its size. */
+/* The kernel shares its names among all users, and each must pass the checks of a lookup. `now`
+ * must be looked up each time too. */
+static double entry_timeout(const struct fuse_call *c)
+{
+    const bool is_in_snapshot = snapshot_ino(c->attr.ino) > NS_INO_ROOT;
+
+    return S_ISLNK(c->attr.mode) || (is_in_snapshot && c->fs->opt.allow_other) ? 0 : CACHE_S;
+}
+
+/* The size of a file that was being written at the point is unknown. */
 static double attr_timeout(const struct ns_attr *attr)
 {
     return S_ISREG(attr->mode) && (attr->flags & NS_F_FLUSHED) == 0 ? 0 : CACHE_S;
@@ -63,6 +98,7 @@ static int work_getattr(struct fuse_call *c)
 static int work_lookup(struct fuse_call *c)
 {
     struct snapshot_file f = { .ino = 0 };
+    struct reader reader;
     int r;
 
     if (c->ino == CONTROL_INO_DIR)
@@ -70,7 +106,7 @@ static int work_lookup(struct fuse_call *c)
     else if (strcmp(c->name, "..") == 0) /* An NFS server asks for a handle's parent. */
         return -ESTALE;
     else if (strcmp(c->name, ".") != 0) {
-        r = snapshot_lookup(&snapshots, c->ino, c->name, &f);
+        r = snapshot_lookup(env_of(c, &reader), c->ino, c->name, &f);
         c->attr = f.attr;
         return r;
     }
@@ -82,8 +118,7 @@ static void answer_lookup(struct fuse_call *c)
     struct fuse_entry_param e = { .ino = c->attr.ino,
                                   .generation = 1,
                                   .attr_timeout = attr_timeout(&c->attr),
-                                  /* `now` must be looked up each time. */
-                                  .entry_timeout = S_ISLNK(c->attr.mode) ? 0 : CACHE_S };
+                                  .entry_timeout = entry_timeout(c) };
 
     fuse_stat(&c->attr, &e.attr);
     fuse_reply_entry(c->req, &e);
@@ -118,11 +153,21 @@ void fuse_snapshot_getattr(fuse_req_t req, fuse_ino_t ino)
         fuse_call_start(c, FUSE_POOL_SNAPSHOTS, work_getattr, answer_getattr);
 }
 
+int fuse_snapshot_readdir(const struct fuse_call *c, uint64_t dir,
+                          struct snapshot_listing **listing, uint64_t cookie, struct ns_dirent *ret,
+                          unsigned max)
+{
+    struct reader reader;
+
+    return snapshot_readdir(env_of(c, &reader), dir, listing, cookie, ret, max);
+}
+
 /* ---- content ---- */
 
 static int work_readlink(struct fuse_call *c)
 {
-    int r = snapshot_readlink(&snapshots, c->ino, &c->bytes);
+    struct reader reader;
+    int r = snapshot_readlink(env_of(c, &reader), c->ino, &c->bytes);
 
     return r < 0 ? r : vs_buf_append(&c->bytes, "", 1, NS_SYMLINK_BYTES_MAX + 1);
 }
@@ -142,7 +187,11 @@ void fuse_snapshot_readlink(fuse_req_t req, fuse_ino_t ino)
 
 int fuse_snapshot_open(struct fuse_call *c)
 {
-    return files_open_writes(c->fi.flags) ? -EROFS : snapshot_open(&snapshots, c->ino, &c->file);
+    struct reader reader;
+
+    if (files_open_writes(c->fi.flags))
+        return -EROFS;
+    return snapshot_open(env_of(c, &reader), c->ino, &c->file);
 }
 
 /* ---- extended attributes ---- */
@@ -159,19 +208,17 @@ static int xattr_fact(struct fuse_call *c, const struct snapshot_file *f)
 }
 
 /* The facts are those of the inode that has the content, which may be rewritten meanwhile. */
-static int xattr_virtual(struct fuse_call *c)
+static int xattr_virtual(const struct snapshot_env *s, struct fuse_call *c)
 {
     struct snapshot_file before, after;
-    int r = snapshot_stat(&snapshots, c->ino, &before);
+    int r = snapshot_ino(c->ino) != 0 ? snapshot_stat_content(s, c->ino, &before) : -ENODATA;
 
     for (unsigned tries = 0; r == 0 && tries < XATTR_TRIES_MAX; tries++, before = after) {
         int status;
 
-        if (before.content_ino == 0)
-            return -ENODATA;
         c->bytes.len = 0;
         status = xattr_fact(c, &before);
-        r = snapshot_stat(&snapshots, c->ino, &after);
+        r = snapshot_stat_content(s, c->ino, &after);
         if (r == 0 && after.content_ino == before.content_ino &&
             after.attr.version == before.attr.version)
             return status;
@@ -181,7 +228,10 @@ static int xattr_virtual(struct fuse_call *c)
 
 int fuse_snapshot_xattr(struct fuse_call *c)
 {
+    struct reader reader;
+    const struct snapshot_env *s = env_of(c, &reader);
+
     if (strncmp(c->name, XATTRS_PREFIX, strlen(XATTRS_PREFIX)) == 0)
-        return xattr_virtual(c);
-    return snapshot_xattr(&snapshots, c->ino, c->name_len > 0 ? c->name : NULL, &c->bytes);
+        return xattr_virtual(s, c);
+    return snapshot_xattr(s, c->ino, c->name_len > 0 ? c->name : NULL, &c->bytes);
 }

@@ -24,6 +24,10 @@ const struct snapshot_env *fuse_snapshots(void);
 bool fuse_snapshot_lookup(fuse_req_t req, fuse_ino_t parent, const char *name);
 void fuse_snapshot_getattr(fuse_req_t req, fuse_ino_t ino);
 void fuse_snapshot_readlink(fuse_req_t req, fuse_ino_t ino);
+/* snapshot_readdir() for the caller of `c`. This blocks. */
+int fuse_snapshot_readdir(const struct fuse_call *c, uint64_t dir,
+                          struct snapshot_listing **listing, uint64_t cookie, struct ns_dirent *ret,
+                          unsigned max);
 /* Open c->ino with c->fi.flags as c->file. This blocks. */
 int fuse_snapshot_open(struct fuse_call *c);
 /* Read the attribute c->name into c->bytes; with an empty name, list them. This blocks. */

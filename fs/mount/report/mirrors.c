@@ -19,7 +19,10 @@ static uint64_t created_ns(const struct ns_attr *attr)
 
 int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BYTES])
 {
-    return mirrors_version_identity(fs, ino, ino, ret);
+    struct ns_attr unused;
+
+    return file_is_uploading(fs, ino, &unused) ? -EBUSY
+                                               : mirrors_version_identity(fs, ino, ino, ret);
 }
 
 int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino,
@@ -34,7 +37,6 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
         file.attr = i.attr;
         if ((i.attr.flags & NS_F_REPACKED) != 0)
             file.attr.version--; /* The copy of that version is a copy of this one. */
-        r = i.uploading ? -EBUSY : 0;
         file_info_close(&i);
     } else if (r == -EISDIR) {
         r = meta_call(fs->meta, &file);

@@ -1,11 +1,13 @@
 /* dir: the names that a directory had at a point (fs/mount/past/past.h), without the inbox and the
- * temporary files that are newer. */
+ * temporary files that are newer, and without those that are now out of the reader's reach. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/past/past.h"
 #include "fs/mount/snapshot/point.h"
+#include "fs/mount/snapshot/reach.h"
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define NAMES_BYTES_MAX (1u << 30) /* of one directory */
 
@@ -126,9 +128,15 @@ static int lost_add(const struct snapshot_env *s, const struct past_name *names,
 
     if (lost == NULL)
         return -ENOMEM;
-    for (size_t n = 0; n < count; n++)
-        if (names[n].existed)
-            lost[l.count++] = names[n].first;
+    for (const struct past_name *n = names; n < names + count; n++) {
+        if (!n->existed)
+            continue;
+        r = n->exists ? 0 : reach_lost_name(s, &n->first);
+        if (r == 0)
+            lost[l.count++] = n->first;
+        else if (r != -EACCES)
+            return r;
+    }
     qsort(lost, l.count, sizeof(*lost), seq_cmp);
     scan.to = l.count > 0 ? lost[l.count - 1].seq + 1 : 0;
     r = trash_log_scan(s->fs->meta, &scan, lost_record_add);
@@ -197,8 +205,10 @@ static int name_find(const struct snapshot_env *s, uint64_t dir, const char *nam
         .op = META_LOOKUP, .ino = snapshot_ino(dir), .name = name, .name_len = strlen(name)
     };
     struct snapshot_listing live = { 0 }, found = { 0 };
-    int r = meta_call(s->fs->meta, &q);
+    int r = reach_inode(s, dir, X_OK);
 
+    if (r == 0)
+        r = meta_call(s->fs->meta, &q);
     if (r == 0)
         r = listing_add(&live, name, q.name_len, q.attr.ino, q.attr.mode);
     if (r == 0 || r == -ENOENT)
@@ -247,7 +257,8 @@ static int listing_new(const struct snapshot_env *s, uint64_t dir, struct snapsh
         return -ENOMEM;
     if (dir == SNAPSHOT_NODE_TOP)
         r = point_each(s, point_add, l);
-    else if ((r = vsfs_each_name(s->fs, snapshot_ino(dir), false, live_add, &live)) == 0)
+    else if ((r = reach_inode(s, dir, R_OK)) == 0 &&
+             (r = vsfs_each_name(s->fs, snapshot_ino(dir), false, live_add, &live)) == 0)
         r = names_rewind(s, dir, NULL, &live, l);
     listing_close(&live);
     if (r < 0) {

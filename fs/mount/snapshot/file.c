@@ -7,15 +7,19 @@
 #include "fs/mount/past/past.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/snapshot/point.h"
+#include "fs/mount/snapshot/reach.h"
+#include "fs/mount/snapshot/unkept.h"
 #include "fs/mount/tree/files.h"
 #include "meta/model/acl.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define TRIES_MAX        8 /* to read an inode between two of its changes */
 #define CAPABILITY_XATTR "security.capability"
+#define USER_PREFIX      "user."
 
 /* An inode as it is now, and what has happened to it since the point. */
 struct history {
@@ -136,7 +140,38 @@ static int content_rewind(struct history *h, struct snapshot_file *f)
     return 0;
 }
 
-/* A file that was being written at the point still changes, but not under its readers. */
+/* 1: the content at the point was not kept. `h` is still that of the file itself. */
+static int find_unkept(struct history *h)
+{
+    struct unkept_query q = { .cut = h->point.cut, .live = &h->live, .ino = h->ino };
+    struct ns_time time = { .s = h->point.time_s };
+    const bool is_seq = h->point.time_s == INT64_MAX;
+
+    if (!h->point.is_sealed && is_seq && h->point.cut < trash_index_end(h->s->index)) {
+        const int r = trash_record_read(h->s->fs->meta, h->point.cut, &h->texts, &h->record);
+
+        if (r < 0)
+            return r;
+        time = h->record.time;
+    }
+    q.time = time;
+    q.events = h->events.v;
+    q.event_count = h->events.count;
+    return unkept_find(h->s, &q);
+}
+
+static int file_rewind(struct history *h, struct snapshot_file *f)
+{
+    const int r = S_ISREG(f->attr.mode) ? find_unkept(h) : 0;
+
+    if (r <= 0)
+        return r < 0 ? r : content_rewind(h, f);
+    f->is_unkept = true;
+    f->content_ino = 0;
+    return 0;
+}
+
+/* An open file of a snapshot stays on its content, even if the trash has not kept that. */
 static void attr_of_open_content(struct vsfs *fs, struct ns_attr *a)
 {
     struct inode *i = inode_find(fs->inodes, a->ino);
@@ -153,13 +188,14 @@ static int file_stat(const struct snapshot_env *s, uint64_t node, struct snapsho
     struct history h = { .s = s };
     int r = history_load(&h, node, snapshot_ino(node));
 
-    *ret = (struct snapshot_file){ h.live, snapshot_ino(node), h.live.ino, h.events.count > 0 };
+    *ret =
+        (struct snapshot_file){ h.live, snapshot_ino(node), h.live.ino, h.events.count > 0, false };
     if (r == 0 && ret->is_changed)
         r = attr_rewind(&h, &ret->attr);
     else if (r == 0 && h.live.ino == 0)
         r = -ESTALE;
     if (r == 0)
-        r = S_ISDIR(ret->attr.mode) ? dir_rewind(&h, ret) : content_rewind(&h, ret);
+        r = S_ISDIR(ret->attr.mode) ? dir_rewind(&h, ret) : file_rewind(&h, ret);
     history_close(&h);
     ret->attr.ino = node;
     ret->attr.generation = 1;
@@ -194,14 +230,27 @@ int snapshot_stat(const struct snapshot_env *s, uint64_t node, struct snapshot_f
 
 /* ---- content ---- */
 
+int snapshot_stat_content(const struct snapshot_env *s, uint64_t node, struct snapshot_file *ret)
+{
+    int r = file_stat(s, node, ret);
+
+    if (r == 0 && ret->is_changed)
+        r = reach_inode(s, node, R_OK);
+    if (r == 0 && ret->content_ino != 0 && ret->content_ino != ret->ino)
+        r = reach_restored_version(s, node, ret->content_ino);
+    if (r < 0 || ret->content_ino != 0)
+        return r;
+    return ret->is_unkept ? -EBUSY : -ENODATA;
+}
+
 static int content_at(const struct snapshot_env *s, uint64_t node, struct content **ret)
 {
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         struct snapshot_file f;
-        int r = file_stat(s, node, &f);
+        int r = snapshot_stat_content(s, node, &f);
 
-        if (r < 0 || f.content_ino == 0)
-            return r < 0 ? r : -ENODATA;
+        if (r < 0)
+            return r;
         r = content_load_wait(s->fs->meta, f.content_ino, ret, NULL);
         if (r == 0 && (*ret)->version == f.attr.version)
             return 0;
@@ -346,6 +395,12 @@ int snapshot_xattr(const struct snapshot_env *s, uint64_t node, const char *name
     *ret = (struct vs_buf){ 0 };
     if (q.ino == 0)
         return name != NULL ? -ENODATA : 0;
+    /* As in the library, only these need the permission to read. */
+    if (name != NULL && strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) == 0) {
+        r = reach_inode(s, node, R_OK);
+        if (r < 0)
+            return r;
+    }
     live = meta_call(s->fs->meta, &q);
     *ret = q.bytes;
     r = live == -ENOENT || live == -ENODATA ? 0 : live;

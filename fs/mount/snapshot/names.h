@@ -8,16 +8,19 @@
 #define SNAPSHOT_DIR_NAME   "snapshots" /* in `.vstack` */
 /* A symlink in that directory, to a snapshot of the moment at which it is looked up. */
 #define SNAPSHOT_NOW_NAME   "now"
+/* With the cut of a seal (fs/mount/jobs/seal.h), this names the target of that symlink. */
+#define SNAPSHOT_NOW_PREFIX "now-"
 /* With the seq of a record of the trash, this names the snapshot just before that change. */
 #define SNAPSHOT_SEQ_PREFIX "change-"
 
-/* The directory `snapshots`, and the lowest node id. They are among those of `.vstack`. */
-#define SNAPSHOT_NODE_TOP (UINT64_C(3) << 62)
-#define SNAPSHOT_INO_BITS 38 /* Each restore of a backup adds 2^32 to new inode numbers. */
+/* The lowest node id, and the directory `snapshots`. They are among those of `.vstack`. */
+#define SNAPSHOT_NODE_FIRST (UINT64_C(5) << 61)
+#define SNAPSHOT_NODE_TOP   (UINT64_C(6) << 61)
+#define SNAPSHOT_INO_BITS   38 /* Each restore of a backup adds 2^32 to new inode numbers. */
 
 static inline bool snapshot_owns(uint64_t node)
 {
-    return node >= SNAPSHOT_NODE_TOP;
+    return node >= SNAPSHOT_NODE_FIRST;
 }
 
 /* Return the inode of the library for a node id or an st_ino, which may be that of a snapshot. */

@@ -1,7 +1,8 @@
 /* point: the points in the log at which snapshots are cut, their names, and their node ids.
  *
- * A point is a minute, or a seq for `now`, which must not depend on the clocks of other mounts. It
- * is written as a node id whose inode is 0; for a seq, that node is the symlink `now`. */
+ * A point is a minute, the seq of a change, or the cut of a seal (fs/mount/jobs/seal.h), which does
+ * not depend on clocks. It is written as a node id whose inode is 0; unless the point is a minute,
+ * that node is the symlink `now`. */
 #ifndef VS_FS_MOUNT_SNAPSHOT_POINT_H
 #define VS_FS_MOUNT_SNAPSHOT_POINT_H
 
@@ -13,7 +14,8 @@
 struct point {
     uint64_t id;
     uint64_t cut;   /* seq of the first change that the snapshot does not have */
-    int64_t time_s; /* INT64_MAX for a seq */
+    int64_t time_s; /* INT64_MAX unless it is a minute */
+    bool is_sealed; /* Writers have kept the content that their files had at the cut. */
 };
 
 /* Make the node id of an inode. -EOVERFLOW. */

@@ -8,13 +8,15 @@
  * It is also the `ino` of all attributes that are returned.
  *
  * Errors: -ESTALE: the log no longer reaches back to the point; -ENODATA: the content has left the
- * trash; those of the metadata. Threads: any that may block. */
+ * trash; -EBUSY: the file was being written, and that content was never kept; -EACCES: see
+ * fs/mount/snapshot/reach.h; those of the metadata. Threads: any that may block. */
 #ifndef VS_FS_MOUNT_SNAPSHOT_SNAPSHOT_H
 #define VS_FS_MOUNT_SNAPSHOT_SNAPSHOT_H
 
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/snapshot/names.h"
 #include "meta/client/trash_index.h"
+#include "meta/model/acl.h"
 
 struct file;
 struct snapshot_listing;
@@ -22,6 +24,7 @@ struct snapshot_listing;
 struct snapshot_env {
     struct vsfs *fs;
     struct trash_index *index;
+    const struct acl_user *reader; /* NULL: an administrator */
 };
 
 /* A file or directory as it was. */
@@ -30,11 +33,15 @@ struct snapshot_file {
     uint64_t ino;         /* the live inode; 0 for `snapshots` and `now` */
     uint64_t content_ino; /* the inode that has this content now; 0: it has left the trash */
     bool is_changed;      /* since the point */
+    bool is_unkept;       /* Its content has changed without a version; `content_ino` is 0. */
 };
 
 /* ---- fs/mount/snapshot/file.c ---- */
 
 int snapshot_stat(const struct snapshot_env *s, uint64_t node, struct snapshot_file *ret);
+/* The same for a reader of the content. It fails if there is none, or the reader may not have it.
+ */
+int snapshot_stat_content(const struct snapshot_env *s, uint64_t node, struct snapshot_file *ret);
 /* Open a regular file for reading. The handle stays on its content; files_release() closes it. */
 int snapshot_open(const struct snapshot_env *s, uint64_t node, struct file **ret);
 /* Append the target, without a NUL. */

@@ -13,6 +13,7 @@
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
+#include "fs/mount/write/history.h"
 #include "fs/mount/write/orphan.h"
 #include "fs/mount/write/small_files.h"
 #include "ingest/put/wait.h"
@@ -331,6 +332,8 @@ static int commit_enter(struct commit *c)
     if (c->fs->inbox != NULL && inbox_has_dir(c->fs->inbox, parent))
         e.mount = c->fs->mount;
     r = c->w->changes_base && c->fs->inbox != NULL ? inbox_check_overwrite(c->fs, i) : 0;
+    if (r == 0)
+        r = commit_fit_history(c, &e);
     if (r < 0)
         return r;
     c->entry_sent = true;
@@ -410,6 +413,7 @@ static int commit_applied(struct commit *c)
         VS_LOCK_SCOPE(&c->w->lock);
         c->w->own_version = c->answer.attr.version;
         c->w->has_only_added = c->has_only_added;
+        c->w->seal_ns = c->seal_ns;
     }
     trash_keeper_note_replaced(c->fs->trash);
     content_replaced(c->fs->meta, c->inode->ino, c->answer.attr.version);

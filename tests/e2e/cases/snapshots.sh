@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# .vstack/snapshots shows the library as it was, read-only and with the permissions of that time.
+# .vstack/snapshots shows the library as it was, read-only and with the permissions of that time and of the present.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 need_nobody
@@ -56,7 +56,9 @@ equal "the checksum of an old version" "$(vattr "$old/video.mkv" sha256)" "$(sha
 ffmpeg -v error -xerror -i "$old/video.mkv" -f null -
 refute test -e "$old/inbox"
 
-as_nobody cat "$MNT/private" "$MNT/denied" "$old/show/notes" "$old/shared" >/dev/null
+as_nobody cat "$MNT/private" "$MNT/denied" "$old/show/a" >/dev/null
+refute as_nobody cat "$old/show/notes"
+refute as_nobody cat "$old/shared"
 refute as_nobody cat "$MNT/shared"
 refute as_nobody cat "$old/denied"
 refute as_nobody cat "$old/private"
