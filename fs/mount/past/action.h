@@ -26,6 +26,7 @@ struct action {
     enum action_kind kind;
     /* ACTION_DUE, 0 or an error. -ENODATA: the content has left the trash; -ECANCELED: not removed,
      * because something else cannot come back; -EMLINK: a version shares chunks with another one;
+     * -ERANGE: the file was changed without a version; -ENOKEY: see `has_hidden_changes`;
      * -EHOSTUNREACH: a mount that does not respond may be writing the file. */
     int status;
     uint64_t ino;
@@ -46,6 +47,7 @@ struct action_list {
     size_t count, cap;
     void **owned; /* memory that the actions point to */
     size_t owned_count, owned_cap;
+    bool has_hidden_changes; /* An undo leaves out what its user may not list. */
     int error; /* the first failure of memory or of the metadata, after which it is not applied */
 };
 

@@ -66,8 +66,10 @@ static void plan_name(struct undo *u, const struct subject *s, struct undo_name 
     VS_ASSERT(a.record != NULL);
     if (lost == NULL || gained == NULL)
         a.kind = lost == NULL ? ACTION_UNLINK : ACTION_LINK;
-    if (!is_visible(u, lost) || !is_visible(u, gained))
+    if (!is_visible(u, lost) || !is_visible(u, gained)) {
+        u->list->has_hidden_changes = true;
         return;
+    }
     a.order = a.record->seq;
     a.status = u->live->permit(u->live, &a, NULL);
     if (a.status == ACTION_DUE && a.kind == ACTION_LINK && has_left_trash(u, s))
@@ -235,13 +237,14 @@ static void plan_inode(struct undo *u, const struct subject *s)
     const struct undo_name *name = s->names;
     bool has_changed = s->original != NULL;
     struct action a = { .ino = s->ino };
+    bool has_planned_mtime, is_inside = false;
     struct ns_attr now;
-    bool has_planned_mtime;
 
     for (size_t n = 0; n < s->event_count; n++)
         has_changed |= s->events[n].links == 0;
-    while (name != NULL && !(name->will_exist && is_visible(u, name)))
-        name = name->next;
+    for (; name != NULL && !(name->will_exist && is_visible(u, name)); name = name->next)
+        is_inside |= name->will_exist;
+    u->list->has_hidden_changes |= has_changed && is_inside && name == NULL;
     if (!has_changed || name == NULL || get_live(u, s->ino, &now) < 0)
         return;
     a.to = name->at;

@@ -152,6 +152,8 @@ static void change_prepare(struct plan *p, struct change *c, struct action *a)
     a->status = check_writers(p->fs, a);
     if (a->status == 0 && (a->kind == ACTION_REVERT || a->kind == ACTION_EXTRACT))
         a->status = version_prepare(p, a, &c->version);
+    if (a->status == 0 && a->kind == ACTION_EXTRACT)
+        a->status = version_restrict(p, a->record);
     c->entry = action_entry(a, &c->version);
     /* The rules refuse these two operations unless the trash keeps what they take away. */
     if (a->kind == ACTION_REVERT || (a->kind == ACTION_UNLINK && p->q->verb != TRASH_DISCARD))

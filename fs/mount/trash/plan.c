@@ -3,6 +3,7 @@
 #include "fs/mount/trash/plan.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
+#include "fs/mount/snapshot/reach.h"
 #include "fs/mount/tree/file_acl.h"
 #include <search.h>
 #include <stdio.h>
@@ -220,6 +221,21 @@ static bool record_is_readable(struct plan *p, const struct trash_record *t)
     return plan_permits(p, &attr, R_OK);
 }
 
+bool plan_may_read(struct plan *p, const struct trash_record *t)
+{
+    struct ns_attr now;
+
+    return record_is_readable(p, t) &&
+           (plan_getattr(p, t->ino, &now) < 0 || plan_permits(p, &now, R_OK));
+}
+
+static bool is_own(struct plan *p, const struct trash_record *t)
+{
+    struct ns_attr now;
+
+    return t->uid == p->who->uid && (plan_getattr(p, t->ino, &now) < 0 || now.uid == t->uid);
+}
+
 static bool dir_allows(struct plan *p, const struct plan_dir *d, unsigned access)
 {
     return d != NULL && d->is_reachable && plan_permits(p, &d->attr, access);
@@ -247,18 +263,47 @@ bool plan_may_list(struct plan *p, uint64_t dir)
     return p->who->is_admin || dir_allows(p, dir_load(p, dir, 0), R_OK | X_OK);
 }
 
+static int check_listable(void *plan, uint64_t dir)
+{
+    return plan_may_list(plan, dir) ? 0 : -EACCES;
+}
+
+/* A recorded path can lead through a closed directory, if its last ones have moved out of that. */
+static bool is_path_open(struct plan *p, const struct trash_place *at)
+{
+    struct ns_attr dir = { .ino = NS_INO_ROOT };
+    const char *name = at->path, *slash;
+
+    while (at->path_len > 0 &&
+           (slash = memchr(name, '/', at->path_len - (size_t)(name - at->path))) != NULL) {
+        if (plan_lookup(p, dir.ino, name, (size_t)(slash - name), &dir) < 0 || !S_ISDIR(dir.mode))
+            break;
+        if (!dir_allows(p, dir_load(p, dir.ino, 0), X_OK))
+            return false;
+        name = slash + 1;
+    }
+    return true;
+}
+
+bool plan_may_see(struct plan *p, const struct trash_record *t)
+{
+    if (p->who->is_admin)
+        return true;
+    return plan_may_list(p, t->place.dir) && is_path_open(p, &t->place) &&
+           plan_check(p, reach_follow(p->index, t->ino, t->seq, check_listable, p)) == 0;
+}
+
 bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
 {
     const struct plan_dir *d = p->who->is_admin ? NULL : dir_load(p, dir, 0);
 
     if (p->who->is_admin || !dir_allows(p, d, W_OK | X_OK))
         return p->who->is_admin;
-    if (t->uid == p->who->uid)
+    if (is_own(p, t))
         return true;
     /* Nobody may bring back another user's set-id program, or a device. */
     if ((S_ISREG(t->mode) && (t->mode & (S_ISUID | S_ISGID)) != 0) || S_ISCHR(t->mode) ||
         S_ISBLK(t->mode))
         return false;
-    return ((d->attr.mode & S_ISVTX) == 0 || d->attr.uid == p->who->uid) &&
-           record_is_readable(p, t);
+    return ((d->attr.mode & S_ISVTX) == 0 || d->attr.uid == p->who->uid) && plan_may_read(p, t);
 }

@@ -73,6 +73,11 @@ bool plan_permits(struct plan *p, const struct ns_attr *attr, unsigned access);
 bool caller_has_group(const struct trash_caller *who, uint32_t gid);
 /* Say whether the caller may list the directory, or could before it was removed. */
 bool plan_may_list(struct plan *p, uint64_t dir);
+/* Say whether the caller may know of a deletion or a version: it may list that place, and the file
+ * has not moved out of its reach since. */
+bool plan_may_see(struct plan *p, const struct trash_record *t);
+/* Say whether the caller may read the file, both as the record has it and as it is now. */
+bool plan_may_read(struct plan *p, const struct trash_record *t);
 /* Say whether the caller may add and remove names of this record's inode in the directory. */
 bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t);
 
@@ -94,6 +99,9 @@ void plan_restore(struct plan *p); /* fs/mount/trash/restore.c */
 int plan_undo(struct plan *p);
 /* Whether the log has lost changes from the time of an undo on. */
 bool plan_lacks_history(const struct plan *p);
+/* Add a failed action for each file whose content at the time of an undo was not kept. Call it
+ * after plan_apply(): fs/mount/trash/unkept.c. */
+void plan_report_unkept(struct plan *p);
 /* Refuse the actions on files that are open for writing: fs/mount/trash/busy.c. */
 void plan_skip_busy(struct plan *p);
 /* Order and make the changes, and set the status of each: fs/mount/trash/apply.c. */
@@ -104,6 +112,8 @@ void plan_apply(struct plan *p);
 /* Describe the version of a REVERT or EXTRACT. The caller frees ret->ids and ret->current_ids, also
  * after an error, which is the status of the action. */
 int version_prepare(struct plan *p, const struct action *a, struct trash_version *ret);
+/* Before an EXTRACT: take the permissions from the version that its file no longer gives. */
+int version_restrict(struct plan *p, const struct trash_record *t);
 /* Say whether the file has the content of this version now. */
 bool version_is_current(struct plan *p, const struct trash_record *t);
 /* Return the modification time of the version. */

@@ -283,7 +283,7 @@ static bool is_candidate(struct plan *p, const struct trash_record *t)
     if (!is_requested(p, t))
         return false;
     return (t->kind == TRASH_REMOVED || is_version) && (t->flags & TRASH_F_RESTORED) == 0 &&
-           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir);
+           plan_covers(p, &t->place) && plan_may_see(p, t);
 }
 
 /* Return the place for the content of the record, or NULL if it is not to be restored. A file can
@@ -299,7 +299,7 @@ static const struct trash_place *place_for(struct restore *r, const struct trash
         (t->flags & TRASH_F_RESTORED) == 0)
         return &r->file_at;
     if (t->kind == TRASH_RENAMED && !S_ISDIR(t->mode) && t->place.path_len == p->path_len &&
-        p->path_len > 0 && plan_covers(p, &t->place) && plan_may_list(p, t->place.dir) &&
+        p->path_len > 0 && plan_covers(p, &t->place) && plan_may_see(p, t) &&
         plan_may_list(p, t->new_place.dir) && plan_getattr(p, t->ino, &attr) == 0 &&
         attr.nlink == 0)
         return &t->place;

@@ -67,7 +67,7 @@ static bool is_shown(struct plan *p, const struct trash_record *t)
     struct ns_attr attr;
 
     return (is_link || trash_is_item(t) || (S_ISDIR(t->mode) && (t->flags & TRASH_F_KEPT) != 0)) &&
-           plan_covers(p, &t->place) && plan_may_list(p, t->place.dir) &&
+           plan_covers(p, &t->place) && plan_may_see(p, t) &&
            (!is_link || plan_getattr(p, t->ino, &attr) == 0);
 }
 
@@ -117,6 +117,10 @@ static const char *action_error(const struct action *a)
     switch (a->status) {
     case -ENODATA:
         return "its content is no longer in the trash";
+    case -ERANGE:
+        return "its content of that time was not kept; `vstackfs trash ls` lists its versions";
+    case -ENOKEY:
+        return "some changes are in directories that you may not list; root can undo them";
     case -ECANCELED:
         return "not removed, because something else cannot come back; --force removes it";
     case -EMLINK:
@@ -211,6 +215,17 @@ static bool reverts_named_version(const struct plan *p)
     return false;
 }
 
+/* The undo is incomplete, but the names of these changes are secret. */
+static void report_hidden_changes(struct plan *p)
+{
+    const char *path = p->path_len > 0 ? p->q->path : ".";
+
+    if (p->list.has_hidden_changes)
+        plan_add(p, (struct action){ .kind = ACTION_REVERT,
+                                     .status = -ENOKEY,
+                                     .to = { .path = path, .path_len = strlen(path) } });
+}
+
 static int run_undo(struct plan *p, struct vs_json *response, char *why)
 {
     const struct ns_time now = vsfs_now(p->fs);
@@ -234,6 +249,8 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
     if (p->undoes_damage && !p->q->is_dry_run)
         expect_planned_losses(p);
     plan_apply(p);
+    plan_report_unkept(p);
+    report_hidden_changes(p);
     actions_json(p, response);
     snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
     vs_json_set_text(response, "began", began);

@@ -83,14 +83,20 @@ static bool may_list(struct undo_live *live, uint64_t dir)
 
 static bool may_change_names(struct plan *p, const struct action *a)
 {
+    /* A new link would bring a file back that has moved into a closed directory. */
+    if (a->kind == ACTION_LINK && !plan_may_see(p, a->record))
+        return false;
     return (a->kind == ACTION_LINK || plan_may_change(p, a->from.dir, a->record)) &&
            (a->kind == ACTION_UNLINK || plan_may_change(p, a->to.dir, a->record));
 }
 
 /* A write would clear the set-id bits, and a revert does not. */
-static bool may_revert(struct plan *p, const struct ns_attr *now)
+static bool may_revert(struct plan *p, const struct action *a, const struct ns_attr *now)
 {
-    return plan_permits(p, now, R_OK | W_OK) && (now->mode & (S_ISUID | S_ISGID)) == 0;
+    const bool knows_version = a->record->uid == p->who->uid || plan_may_read(p, a->record);
+
+    return knows_version && plan_permits(p, now, R_OK | W_OK) &&
+           (now->mode & (S_ISUID | S_ISGID)) == 0;
 }
 
 static bool may_set_attributes(const struct trash_caller *who, const struct action *a,
@@ -120,7 +126,7 @@ static int permit(struct undo_live *live, const struct action *a, const struct n
         return ACTION_DUE;
     switch (a->kind) {
     case ACTION_REVERT:
-        return may_revert(p, now) ? ACTION_DUE : -EACCES;
+        return may_revert(p, a, now) ? ACTION_DUE : -EACCES;
     case ACTION_XATTR:
         return may_set_xattr(p, &a->record->place, now) ? ACTION_DUE : -EPERM;
     case ACTION_ATTR:

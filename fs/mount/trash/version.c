@@ -4,8 +4,10 @@
 #include "common/base/err.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/trash/plan.h"
+#include "fs/mount/tree/file_acl.h"
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* The segments and chunks of one content, ascending. */
 struct id_set {
@@ -109,6 +111,52 @@ int version_prepare(struct plan *p, const struct action *a, struct trash_version
     }
     r = only_current < current.count ? -EMLINK : check_alone(p, a->record, &old);
     return r < 0 ? r : check_unchanged(p, a->ino);
+}
+
+/* Whether the version may admit somebody whom its file does not. */
+static bool may_be_wider(const struct ns_attr *version, const struct ns_attr *file)
+{
+    if (version->uid != file->uid || version->gid != file->gid)
+        return true;
+    return ((version->flags | file->flags) & NS_F_ACL) != 0 ||
+           (version->mode & ~file->mode & (S_IRWXG | S_IRWXO | S_ISUID | S_ISGID)) != 0;
+}
+
+static int copy_acl(struct vsfs *fs, const struct ns_attr *from, uint64_t to)
+{
+    struct ns_entry e = { .ino = to,
+                          .name = ACL_ACCESS_XATTR,
+                          .name_len = strlen(ACL_ACCESS_XATTR) };
+    struct vs_buf acl = { 0 };
+    int r = file_acl_load(fs, from, NS_F_ACL, &acl);
+
+    e.kind = acl.len > 0 ? NS_E_SETXATTR : NS_E_REMOVEXATTR;
+    e.value = acl.data;
+    e.value_len = acl.len;
+    if (r == 0)
+        r = vsfs_change(fs, &e, NULL);
+    vs_buf_close(&acl);
+    return r;
+}
+
+/* The version has no name yet, so the log does not record this, and nobody sees it half done. */
+int version_restrict(struct plan *p, const struct trash_record *t)
+{
+    struct ns_entry e = { .kind = NS_E_SETATTR,
+                          .ino = t->version_ino,
+                          .set = NS_SET_MODE | NS_SET_UID | NS_SET_GID };
+    struct ns_attr version;
+    int r = plan_getattr(p, t->ino, &e.attr);
+
+    if (r == 0)
+        r = plan_getattr(p, t->version_ino, &version);
+    if (r < 0 || !may_be_wider(&version, &e.attr))
+        return r;
+    if (((version.flags | e.attr.flags) & NS_F_ACL) != 0)
+        r = copy_acl(p->fs, &e.attr, t->version_ino);
+    /* Old content does not get the privileges of the new one. */
+    e.attr.mode &= version.mode | ~(uint32_t)(S_ISUID | S_ISGID);
+    return r < 0 ? r : vsfs_change(p->fs, &e, NULL);
 }
 
 bool version_is_current(struct plan *p, const struct trash_record *t)

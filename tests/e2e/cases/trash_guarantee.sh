@@ -107,7 +107,8 @@ os.pwrite(fd, open(sys.argv[2], "rb").read(), os.fstat(fd).st_size)
 os.fsync(fd)
 os.pwrite(fd, b"junk", 0)
 END
-vs undo --since "$since" "$MNT/download" >/dev/null
+refute vs undo --since "$since" "$MNT/download" >"$WORK/undone" # That time is inside the run of appends.
+finds 'download: its content of that time was not kept' <"$WORK/undone"
 same "$WORK/download" "$MNT/download"
 
 # ---- undo ----
