@@ -26,6 +26,8 @@ LAYOUTS = {
     "VIDEO_TS": ("VIDEO_TS.IFO", "VIDEO_TS.VOB", "VTS_01_{}.VOB"),
     "XDROOT": ("MEDIAPRO.XML", "DISCMETA.XML", "Clip/C000{}.MXF"),
     "CONTENTS": ("CLIP/0000AB.XML", "ICON/0000AB.BMP", "VIDEO/000{}AB.MXF"),
+    "PRIVATE/M4ROOT": ("MEDIAPRO.XML", "STATUS.BIN", "CLIP/C000{}.MP4"),
+    "Film.fcpbundle": ("CurrentVersion.flexolibrary", "Settings.plist", "Day/Original Media/{}.mov"),
 }
 COPIES = ['cp -r "$0"/* "$1"', 'cp -a "$0"/* "$1"', 'rsync -aI "$0/" "$1"', 'tar -C "$0" -c . | tar -C "$1" -x']
 # With HASTY=1 a card may follow while the previous one is in the inbox. Only the pause tells them apart then, so this
@@ -115,7 +117,7 @@ class Round:
         return f"{self.name}: folders: {[top.name for top in self.folders()]}; {'; '.join(parts)}"
 
     def folders(self):
-        return sorted((self.mounts[0] / self.name).glob(self.folder + "*"))
+        return sorted((self.mounts[0] / self.name).glob("*".join(os.path.splitext(self.folder))))
 
     def library(self):
         return [read_tree(top) for top in self.folders()]

@@ -32,7 +32,10 @@ struct inbox_dir *inbox_card_find(struct inbox *b, uint64_t dir)
     struct inbox_dir *d = inbox_dir_find(b, dir), *top = NULL;
 
     for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
-        if (card_is_folder_name(d->at.text, d->at.len))
+        if (!d->is_classified) /* Every write comes here, and there are many patterns. */
+            d->is_card = card_is_folder_name(d->at.text, d->at.len);
+        d->is_classified = true;
+        if (d->is_card)
             top = d;
         d = inbox_dir_find(b, d->at.dir);
     }
@@ -323,9 +326,10 @@ static void card_log_failure(const struct card *c, int err)
     char path[INBOX_PATH_MAX];
 
     inbox_path(c->fs->inbox, c->top.at, path);
-    vs_warn("inbox: %s: this card or disc cannot be published: %s -> it stays in the inbox; see "
-            "vstackfs inbox ls",
-            path, vs_err_text(err));
+    vs_warn(
+        "inbox: %s: this card, disc or bundle cannot be published: %s -> it stays in the inbox; "
+        "see vstackfs inbox ls",
+        path, vs_err_text(err));
     inbox_result_add(c->fs->inbox, 0, path, "", "not published", err);
 }
 

@@ -1,7 +1,39 @@
 /* card_rules: the names of cards, and the choice of a folder. */
 #include "fs/mount/inbox/card_rules.h"
+#include "fs/mount/inbox/rules.h"
 #include <string.h>
-#include <strings.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* These match in any case: Linux shows the names of ISO 9660, and optionally those of FAT, in lower
+ * case. DCIM is missing on purpose, because its files belong together only by their stem. */
+/* clang-format off */
+static const char *const any_case_patterns[] = {
+    /* cameras */
+    "AVCHD", "AVCHDL", "AVCHDTN", "HDAVCTN", "IISVPL",         /* AVCHD and its companions */
+    "M4ROOT", "XDROOT", "BPAV", "PROAV", "MP_ROOT", "AVF_INFO", /* Sony */
+    "PANA_GRP", "MEIGROUP", "SD_VIDEO",                        /* Panasonic, and SD-Video */
+    "XFVC", "CANONMSC",                                        /* Canon */
+    "CQAV",                                                    /* JVC */
+    "???GOPRO",         /* GoPro's chapters and proxies differ in a prefix. */
+    "?*.RDM", "?*.RDC", /* RED */
+    /* discs */
+    "BDMV", "BDAV", "VIDEO_TS", "AUDIO_TS", "DVD_RTAV", "HVDVD_TS", "MPEGAV", "?*.DVDMEDIA",
+    /* video editors and recorders */
+    "?*.FCPBUNDLE", "?*.FCPXMLD", "?*.IMOVIELIBRARY", "?*.IMOVIEPROJECT", "?*.RCPROJECT",
+    "?*.THEATER", "?*.DVDPROJ", "?*.DRA", "?*.SCREENFLOW", "?*.CMPROJ", "?*.TSCPROJ", "?*.EYETV",
+    "?*.MOVPKG", "?*.TVLIBRARY",
+    /* photo libraries */
+    "?*.PHOTOSLIBRARY", "?*.PHOTOLIBRARY", "?*.MIGRATEDPHOTOLIBRARY", "?*.APLIBRARY", "?*.PVT",
+    "?*.LRLIBRARY", "?*.LRDATA", "?*.LRCAT-DATA", "?*.COCATALOG",
+    /* other packages of macOS */
+    "?*.LOGICX", "?*.BAND", "?*.MUSICLIBRARY", "?*.SPARSEBUNDLE", "?*.APP", "?*.RTFD", "?*.KEY",
+    "?*.PAGES", "?*.NUMBERS",
+};
+/* clang-format on */
+
+/* In any other case these are ordinary words: P2 and Canon XF, and the folders beside BDMV. */
+static const char *const upper_case_patterns[] = { "CONTENTS", "CERTIFICATE", "AACS" };
 
 /* Return the length of "NAME" in "NAME (2)". */
 static size_t unnumbered_bytes(const char *name, size_t len)
@@ -18,15 +50,15 @@ static size_t unnumbered_bytes(const char *name, size_t len)
 
 bool card_is_folder_name(const char *name, size_t len)
 {
-    static const char *const names[] = { "AVCHD", "BDMV", "VIDEO_TS", "XDROOT" };
+    char upper[NS_NAME_BYTES_MAX] = "";
 
+    if (len > sizeof(upper))
+        return false;
     len = unnumbered_bytes(name, len);
-    /* Linux shows the names of ISO 9660, and optionally those of FAT, in lower case. */
-    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++)
-        if (len == strlen(names[n]) && strncasecmp(name, names[n], len) == 0)
-            return true;
-    /* P2. In any other case this is an ordinary word. */
-    return len == strlen("CONTENTS") && memcmp(name, "CONTENTS", len) == 0;
+    for (size_t n = 0; n < len; n++)
+        upper[n] = (char)(name[n] >= 'a' && name[n] <= 'z' ? name[n] - 'a' + 'A' : name[n]);
+    return inbox_glob_any(any_case_patterns, COUNT(any_case_patterns), upper, len) ||
+           inbox_glob_any(upper_case_patterns, COUNT(upper_case_patterns), name, len);
 }
 
 enum card_fit card_fit_of(const struct card_comparison *c)

@@ -1,4 +1,6 @@
-/* card_rules: recognises the folder of a camera card or disc, and chooses its library folder.
+/* card_rules: recognises a *card*, a folder that programs treat as one document: that of a camera
+ * card or a disc, or the bundle of an editor or a photo library. It also chooses its library
+ * folder.
  *
  * Nothing tells the inbox that a copy has ended, so the waiting files may be a whole card, its
  * beginning, or its rest. The weaker the evidence for a folder, the longer the card waits for more.

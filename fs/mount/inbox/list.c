@@ -170,7 +170,7 @@ static void list_why(struct vsfs *fs, struct vs_json *j, uint64_t dir, const str
     else if (failure == -EEXIST)
         reason = "its name is taken in the library; rename one of the two";
     else if (failure == 0 && inbox_is_in_card(fs->inbox, dir))
-        reason = "waits for the rest of its card or disc; to publish all of that now: "
+        reason = "waits for the rest of its card, disc or bundle; to publish all of that now: "
                  "vstackfs inbox publish NAME";
     if (reason != NULL)
         vs_json_set_text(j, "reason", reason);

@@ -46,13 +46,18 @@ bool inbox_glob(const char *pattern, const char *name, size_t len)
     return *pattern == '\0';
 }
 
-bool inbox_is_temporary(const char *name, size_t len)
+bool inbox_glob_any(const char *const patterns[], size_t count, const char *name, size_t len)
 {
-    for (unsigned n = 0; n < inbox_temporary_pattern_count; n++) {
-        if (inbox_glob(inbox_temporary_patterns[n], name, len))
+    for (size_t n = 0; n < count; n++) {
+        if (inbox_glob(patterns[n], name, len))
             return true;
     }
     return false;
+}
+
+bool inbox_is_temporary(const char *name, size_t len)
+{
+    return inbox_glob_any(inbox_temporary_patterns, inbox_temporary_pattern_count, name, len);
 }
 
 bool inbox_is_ignore_marker(const char *name, size_t len)

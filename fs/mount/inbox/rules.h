@@ -15,6 +15,7 @@ extern const unsigned inbox_temporary_pattern_count;
 /* Match '*' and '?' against bytes. There are no classes and no escapes, and a leading dot is not
  * special. The time is proportional to `len` times the length of the pattern. */
 bool inbox_glob(const char *pattern, const char *name, size_t len);
+bool inbox_glob_any(const char *const patterns[], size_t count, const char *name, size_t len);
 /* Say whether the name matches a temporary pattern. */
 bool inbox_is_temporary(const char *name, size_t len);
 /* Say whether a file of this name hides its directory from a media server. Directly in the inbox it

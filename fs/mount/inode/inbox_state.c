@@ -30,6 +30,7 @@ static void dir_set_name(struct inbox *b, struct inbox_dir *d, struct inbox_name
     dir_count_child(b, d->at.dir, -1);
     dir_count_child(b, at.dir, 1);
     d->at = at.len > 0 ? at : inbox_name(at.dir, d->at.text, d->at.len);
+    d->is_classified &= at.len == 0;
 }
 
 void inbox_dir_delete(struct inbox *b, struct inbox_dir *d)

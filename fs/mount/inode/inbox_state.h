@@ -49,7 +49,9 @@ struct inbox_dir {
     bool videos_listed;          /* whether this batch has read the names in `mirror` */
     bool stems_listed;           /* the same for fs/mount/inbox/stem.c */
     unsigned children;           /* number of directories in `dirs` whose parent it is */
-    bool emptied;                /* whether it is hidden in listings and will be removed */
+    bool is_card;                /* by its name; valid if `is_classified` */
+    bool is_classified;
+    bool emptied; /* whether it is hidden in listings and will be removed */
     UT_hash_handle hh;
 };
 

@@ -74,14 +74,25 @@ static void check_card(struct names_rig *r, const char *card, const char *text, 
 
 static void only_the_folders_of_cards_and_discs_are_units(void **state)
 {
-    static const char *const cards[] = { "AVCHD", "BDMV (2)", "video_ts", "XDROOT", "CONTENTS" };
-    static const char *const others[] = { "", "DCIM", "Contents", "AVCHD 2024", "BDMV (old)" };
+    static const char *const cards[] = { "AVCHD",
+                                         "BDMV (2)",
+                                         "video_ts",
+                                         "XDROOT",
+                                         "CONTENTS",
+                                         "M4ROOT",
+                                         "100GOPRO (2)",
+                                         "A001_0101AB.RDM",
+                                         "My Film (2).fcpbundle",
+                                         "Photos Library.photoslibrary" };
+    static const char *const others[] = { "",           "DCIM",  "Contents",    "AVCHD 2024",
+                                          "BDMV (old)", "GoPro", "Certificate", ".app",
+                                          "fcpbundle" };
 
     (void)state;
-    for (size_t n = 0; n < sizeof(cards) / sizeof(cards[0]); n++) {
+    for (size_t n = 0; n < sizeof(cards) / sizeof(cards[0]); n++)
         assert_true(card_is_folder_name(cards[n], strlen(cards[n])));
+    for (size_t n = 0; n < sizeof(others) / sizeof(others[0]); n++)
         assert_false(card_is_folder_name(others[n], strlen(others[n])));
-    }
 }
 
 static void a_second_card_gets_a_numbered_folder_with_all_its_files(void **state)
