@@ -51,6 +51,30 @@ void name_fold(const char *text, char ret[NAME_FOLD_BYTES])
     ret[len] = '\0';
 }
 
+size_t name_fold_case(const char *name, size_t len, char ret[NAME_FOLD_BYTES])
+{
+    const uint8_t *at = (const uint8_t *)name, *end = at + len;
+    size_t bytes = 0;
+
+    while (at < end && bytes + (size_t)4 * DECOMPOSED_MAX < NAME_FOLD_BYTES) {
+        int32_t c = 0, parts[DECOMPOSED_MAX];
+        int boundary = 0;
+        utf8proc_ssize_t n = *at < 0x80 ? 0 : utf8proc_iterate(at, end - at, &c);
+
+        if (n <= 0) {
+            ret[bytes++] = (char)(*at >= 'a' && *at <= 'z' ? *at - 32 : *at);
+            at++;
+            continue;
+        }
+        at += n;
+        n = utf8proc_decompose_char(c, parts, DECOMPOSED_MAX, UTF8PROC_DECOMPOSE, &boundary);
+        for (utf8proc_ssize_t i = 0; i < n && i < DECOMPOSED_MAX; i++)
+            bytes +=
+                (size_t)utf8proc_encode_char(utf8proc_toupper(parts[i]), (uint8_t *)ret + bytes);
+    }
+    return bytes;
+}
+
 uint32_t name_fold_upper(uint32_t code)
 {
     return (uint32_t)utf8proc_toupper((utf8proc_int32_t)code);

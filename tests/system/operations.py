@@ -11,6 +11,7 @@ import damage_operations as damage
 import disk_operations as disks
 import file_operations as files
 import fork_operations as forks
+import inbox_operations as inbox
 import lock_operations as locks
 import mirror_operations as mirrors
 import process_operations as processes
@@ -38,6 +39,7 @@ TABLE = [
     (files.inbox_copy, 'inbox', 8),
     (files.inbox_publish, 'inbox', 1),
     (files.file_away, 'inbox', 2),
+    (inbox.inbox_remove, 'inbox', 0),  # only by --steps
     (files.write_cut_video, 'safe', 2),
     (files.delete_original, 'safe', 4),
     (files.compare_original, 'safe', 1),

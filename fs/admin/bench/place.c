@@ -185,7 +185,7 @@ int place_put_smalls(struct place *p, unsigned count, size_t bytes, char why[VS_
 
 /* ---- the folder ---- */
 
-/* The file may be on its way from the inbox to the tree. An unlink in the inbox publishes it, so
+/* The file may be on its way from the inbox to the tree. An unlink in the inbox may publish it, so
  * that comes first. */
 static bool remove_file(const struct place *p, const char *path)
 {

@@ -81,7 +81,9 @@ static int work_set(struct fuse_call *c)
     if (i == NULL)
         return -ENOMEM;
     who.group_count = caller_groups(c, i, groups);
-    r = file_acl_set(c->fs, i, c->flags, c->text, c->len, &who);
+    r = inbox_node_is_duplicate(c->fs, c->ino)
+            ? 0
+            : file_acl_set(c->fs, i, c->flags, c->text, c->len, &who);
     if (i->ino == NS_INO_ROOT)
         fuse_acl_root_forget();
     if (r == 0)

@@ -167,6 +167,18 @@ static void lookup_alias_done(struct meta_req *m)
     lookup_answer(l, l->node != NULL ? 0 : -ENOMEM, l->node != NULL ? l->node->ino : 0, &m->attr);
 }
 
+/* The name may be another spelling of a directory in the inbox. */
+static void lookup_twin(struct vs_job *job)
+{
+    struct lookup *l = vs_container_of(job, struct lookup, job);
+    const int r = inbox_respell(l->fs, l->parent, l->name, &l->len);
+
+    if (r == 1)
+        lookup_ask(l);
+    else
+        lookup_answer(l, r < 0 ? r : -ENOENT, 0, NULL);
+}
+
 /* Continue after the metadata has reported that it does not have the name. */
 static void lookup_missing(struct lookup *l)
 {
@@ -187,6 +199,8 @@ static void lookup_missing(struct lookup *l)
         return;
     if (!l->waited && l->expected)
         lookup_waited(&l->wait); /* The name was published during the request. */
+    else if (inbox_dir_twin(l->fs->inbox, inbox_name(l->parent, l->name, l->len)).dir != 0)
+        vs_exec_run(l->fs->ops, &l->job, lookup_twin);
     else
         lookup_answer(l, -ENOENT, 0, NULL);
 }

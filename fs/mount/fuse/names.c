@@ -28,12 +28,19 @@ static struct fuse_call *call_new(fuse_req_t req, uint64_t ino, uint64_t parent,
 
 static int work_make(struct fuse_call *c)
 {
-    int r = fuse_resent_create(c, c->new_ino);
+    const int respelled =
+        S_ISDIR(c->mode) ? inbox_respell_new_dir(c->fs, c->new_ino, c->name, &c->name_len) : 0;
+    int r = respelled < 0 ? respelled : fuse_resent_create(c, c->new_ino);
 
     if (r != 0)
         return r;
-    return inbox_make(c->fs, &c->who, c->new_ino, c->name, c->name_len, c->mode, c->rdev, c->text,
-                      &c->attr);
+    r = inbox_make(c->fs, &c->who, c->new_ino, c->name, c->name_len, c->mode, c->rdev, c->text,
+                   &c->attr);
+    if (r != -EEXIST || respelled == 0)
+        return r;
+    /* Another mount has made it, so the kernel's lookup could not find it by this spelling. */
+    r = inbox_stat(c->fs, inbox_name(c->new_ino, c->name, c->name_len), &c->attr);
+    return r == 0 && S_ISDIR(c->attr.mode) ? 0 : -EEXIST;
 }
 
 static void start_make(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t rdev,
@@ -100,7 +107,9 @@ static int work_unlink(struct fuse_call *c)
 {
     int r = fuse_resent_remove(c, c->ino);
 
-    return r != 0 ? r : inbox_unlink(c->fs, c->ino, c->name, c->name_len);
+    if (r != 0)
+        return r;
+    return inbox_remove(c->fs, &c->who, fuse_req_ctx(c->req)->pid, c->ino, c->name, c->name_len);
 }
 
 void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -114,8 +123,10 @@ void fuse_call_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 static int work_rmdir(struct fuse_call *c)
 {
-    int r = fuse_resent_remove(c, c->ino);
+    int r = inbox_respell(c->fs, c->ino, c->name, &c->name_len);
 
+    if (r >= 0)
+        r = fuse_resent_remove(c, c->ino);
     return r != 0 ? r : inbox_rmdir(c->fs, c->ino, c->name, c->name_len);
 }
 
@@ -127,10 +138,29 @@ void fuse_call_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
         fuse_call_start(c, FUSE_POOL_NAMES, work_rmdir, fuse_answer_done);
 }
 
+/* Give both names the spelling in which the inbox stores directories. */
+static int rename_respell(struct fuse_call *c)
+{
+    struct ns_attr source;
+    int r = inbox_respell(c->fs, c->ino, c->name, &c->name_len);
+
+    if (r < 0 || !inbox_has_dir(c->fs->inbox, c->new_ino))
+        return r;
+    r = inbox_respell(c->fs, c->new_ino, c->new_name, &c->new_name_len);
+    if (r != 0)
+        return r;
+    r = inbox_stat(c->fs, inbox_name(c->ino, c->name, c->name_len), &source);
+    if (r < 0 || !S_ISDIR(source.mode))
+        return r == -ENOENT ? 0 : r;
+    return inbox_respell_new_dir(c->fs, c->new_ino, c->new_name, &c->new_name_len);
+}
+
 static int work_rename(struct fuse_call *c)
 {
-    int r = fuse_resent_rename(c, c->ino);
+    int r = rename_respell(c);
 
+    if (r >= 0)
+        r = fuse_resent_rename(c, c->ino);
     if (r == 0)
         r = fuse_ignore_rename(c);
     if (r != 0)

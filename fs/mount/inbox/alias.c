@@ -14,6 +14,7 @@
 struct inbox_alias {
     struct inbox_name at, place; /* in the inbox, and in the tree */
     uint64_t ino;
+    bool is_duplicate;
     int64_t until_ns;                              /* or PUBLISHING, while `place` is unknown */
     struct handover_record *record, *place_record; /* for the next worker; may be NULL */
     UT_hash_handle hh;
@@ -94,6 +95,7 @@ void inbox_alias_set(struct inbox *b, struct inbox_name at, uint64_t ino, struct
     a = alias_find(b, at);
     if (a == NULL || a->until_ns != PUBLISHING)
         return;
+    a->is_duplicate = a->ino != ino;
     a->ino = ino;
     a->place = place;
     a->until_ns = alias_expiry_ns(b);
@@ -119,6 +121,15 @@ static struct inbox_alias *alias_await(struct inbox *b, struct inbox_name at)
     while ((a = alias_find(b, at)) != NULL && a->until_ns == PUBLISHING)
         pthread_cond_wait(&b->changed, &b->lock);
     return a;
+}
+
+bool inbox_alias_is_duplicate(struct inbox *b, struct inbox_name at)
+{
+    const struct inbox_alias *a;
+
+    VS_LOCK_SCOPE(&b->lock);
+    a = alias_find(b, at);
+    return a != NULL && a->is_duplicate;
 }
 
 bool inbox_alias_drop_gone(struct vsfs *fs, uint64_t parent, const char *name, size_t len,

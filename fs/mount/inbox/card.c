@@ -19,6 +19,7 @@
 #include "fs/mount/inbox/card_rules.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
+#include "fs/mount/tree/file_acl.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -116,14 +117,18 @@ static int card_add_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *
     const struct card_entry e = { .at = inbox_name(dir, name->name, name->name_len),
                                   .attr = name->attr,
                                   .parent = c->listed };
+    int r;
 
     if (card_entry_count(c) >= ENTRIES_MAX && !is_urgent(c, &e))
         return 0;
     if (S_ISDIR(e.attr.mode))
         inbox_dir_seen(fs->inbox, dir, e.at.text, e.at.len, &e.attr);
-    else if (!card_admit_file(c, &e))
+    r = inbox_is_synced(fs, S_ISDIR(e.attr.mode) ? e.attr.ino : dir);
+    if (r != 0)
+        return r < 0 ? r : 0;
+    if (!S_ISDIR(e.attr.mode) && !card_admit_file(c, &e))
         return 0;
-    else if (time_ns(e.attr.ctime) >= time_ns(c->newest.ctime))
+    if (!S_ISDIR(e.attr.mode) && time_ns(e.attr.ctime) >= time_ns(c->newest.ctime))
         c->newest = e.attr;
     return vs_buf_append(&c->entries, &e, sizeof(e), (ENTRIES_MAX + 1) * sizeof(e));
 }
@@ -177,6 +182,37 @@ static int card_has_waiting_file(const struct card *c)
 
 /* ---- publishing it ---- */
 
+/* A new directory has inherited its group and ACL, which may admit more users than those of `like`.
+ * Its counterpart follows these changes. */
+static int source_dir_copy_access(struct vsfs *fs, const struct ns_attr *like,
+                                  const struct ns_attr *dir)
+{
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 }, inherited = { 0 };
+    const struct ns_entry change = {
+        .kind = NS_E_SETATTR, .ino = dir->ino, .set = NS_SET_GID, .attr = *like
+    };
+    struct ns_entry set_acl = { .kind = NS_E_SETXATTR,
+                                .ino = dir->ino,
+                                .name = ACL_ACCESS_XATTR,
+                                .name_len = strlen(ACL_ACCESS_XATTR) };
+    int r = dir->gid != like->gid ? vsfs_change(fs, &change, NULL) : 0;
+
+    if (r == 0)
+        r = file_acl_load(fs, like, NS_F_ACL, &acl);
+    if (r == 0)
+        r = file_acl_load(fs, dir, NS_F_ACL, &inherited);
+    if (r < 0)
+        return r;
+    if (acl.len == inherited.len &&
+        (acl.len == 0 || memcmp(acl.data, inherited.data, acl.len) == 0))
+        return 0;
+    if (acl.len == 0)
+        set_acl.kind = NS_E_REMOVEXATTR;
+    set_acl.value = acl.data;
+    set_acl.value_len = acl.len;
+    return vsfs_change(fs, &set_acl, NULL);
+}
+
 /* Make a directory like `e` in the inbox. The journal makes its counterpart in the library. */
 static int source_dir_make(struct vsfs *fs, struct card_entry *e, struct inbox_name at)
 {
@@ -185,8 +221,17 @@ static int source_dir_make(struct vsfs *fs, struct card_entry *e, struct inbox_n
     struct ns_attr dir;
     int r = inbox_stat(fs, at, &dir);
 
-    if (r == -ENOENT)
-        r = names_make(fs, &owner, at.dir, at.text, at.len, e->attr.mode, 0, NULL, &dir);
+    if (r == -ENOENT) {
+        char name[NS_NAME_BYTES_MAX + 1];
+
+        memcpy(name, at.text, at.len);
+        r = inbox_respell_new_dir(fs, at.dir, name, &at.len);
+        at = inbox_name(at.dir, name, at.len);
+        if (r >= 0)
+            r = names_make(fs, &owner, at.dir, at.text, at.len, e->attr.mode, 0, NULL, &dir);
+        if (r == 0)
+            r = source_dir_copy_access(fs, &e->attr, &dir);
+    }
     if (r == -EEXIST) /* Another mount publishes the card, too. */
         r = inbox_stat(fs, at, &dir);
     if (r < 0)
@@ -293,6 +338,7 @@ static int card_publish(struct card *c, unsigned number)
 static int card_try(struct card *c)
 {
     unsigned number = 0;
+    struct inbox_route route;
     int64_t left_s;
     int r;
 
@@ -311,6 +357,9 @@ static int card_try(struct card *c)
         r = card_has_waiting_file(c);
     if (r != 0)
         return r < 0 ? r : CARD_REST_WAIT_S;
+    r = inbox_route_find(c->fs, c->top.at.dir, &route);
+    if (r < 0 || inbox_private_is_busy(c->fs->inbox, &route))
+        return r < 0 ? r : CARD_WAIT_S;
     r = card_choose(c, &number);
     if (r < 0)
         return r;

@@ -44,26 +44,16 @@ int card_number_store(struct vsfs *fs, uint64_t dir, unsigned number)
     return vsfs_change(fs, &e, NULL);
 }
 
-/* Find the library directory that gets the card's folder; 0 if it does not exist. Like PUBLISH this
- * follows the path, because the user may have renamed the counterpart since the last card. */
+/* Find the library directory that gets the card's folder; 0 if it does not exist. The user may have
+ * renamed the counterpart since the last card. */
 static int card_find_parent(const struct card *c, uint64_t *ret)
 {
-    struct ns_attr dir = { .ino = NS_INO_ROOT };
-    char path[INBOX_PATH_MAX];
-    const char *slash;
-    int r = 0;
+    struct inbox_route route;
+    const int r = inbox_route_find(c->fs, c->top.at.dir, &route);
 
-    inbox_path(c->fs->inbox, c->top.at, path);
-    for (const char *name = path; r == 0 && (slash = strchr(name, '/')) != NULL; name = slash + 1) {
-        const struct inbox_name at = inbox_name(dir.ino, name, (size_t)(slash - name));
-        unsigned number = 1;
-
-        do
-            r = inbox_stat(c->fs, inbox_name_numbered(at, number), &dir);
-        while (r == 0 && !S_ISDIR(dir.mode) && ++number <= NS_NAME_NUMBER_MAX);
-    }
-    *ret = dir.ino;
-    return r == -ENOENT ? 0 : r;
+    if (r == 0)
+        *ret = route.target.ino;
+    return r;
 }
 
 static bool is_compared(uint32_t mode, const char *name, size_t len)
@@ -86,7 +76,7 @@ static int entry_compare(struct vsfs *fs, struct card_entry *e, struct inbox_nam
 {
     const bool counts = is_compared(e->attr.mode, e->at.text, e->at.len);
     struct ns_attr there;
-    int r = inbox_stat(fs, place, &there);
+    int r = inbox_stat_folded(fs, &place, &there);
 
     e->look = (struct inbox_look){ .version = e->attr.version };
     e->library_dir = there.ino;

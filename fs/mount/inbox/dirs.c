@@ -9,6 +9,7 @@
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/names.h"
+#include "meta/client/tree_walk.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -25,6 +26,11 @@ static struct inbox_dir dir_copy(struct inbox *b, uint64_t dir)
 bool inbox_dir_hidden(struct inbox *b, uint64_t dir)
 {
     return dir_copy(b, dir).emptied;
+}
+
+uint64_t inbox_dir_parent(struct inbox *b, uint64_t dir)
+{
+    return dir != NS_INO_INBOX ? dir_copy(b, dir).at.dir : 0;
 }
 
 uint64_t inbox_dir_mirror(struct inbox *b, uint64_t dir)
@@ -96,10 +102,16 @@ static void dir_note_activity(struct inbox_dir *d, int64_t now_ns)
 void inbox_dir_active(struct inbox *b, uint64_t dir)
 {
     int64_t now_ns = vs_now_ns(b->fs->clock);
+    struct inbox_dir *d;
 
     VS_LOCK_SCOPE(&b->lock);
-    dir_note_activity(inbox_dir_find(b, dir), now_ns);
+    d = inbox_dir_find(b, dir);
+    dir_note_activity(d, now_ns);
     dir_note_activity(inbox_card_find(b, dir), now_ns);
+    for (unsigned n = 0; d != NULL && n < INBOX_DEPTH_MAX; n++) {
+        d->tree_active_ns = now_ns;
+        d = inbox_dir_find(b, d->at.dir);
+    }
 }
 
 void inbox_dir_used(struct inbox *b, struct inbox_name made)
@@ -181,7 +193,9 @@ void inbox_dir_left(struct vsfs *fs, uint64_t dir)
         struct inbox_dir before = dir_copy(fs->inbox, dir);
 
         if (before.ino == 0 || provisional_any(fs->provisional, dir) ||
-            vsfs_each_name(fs, dir, false, name_is_content, NULL) != 0 ||
+            inbox_is_synced(fs, dir) != 0)
+            return;
+        if (vsfs_each_name(fs, dir, false, name_is_content, NULL) != 0 ||
             !dir_mark(fs->inbox, dir, before.uses))
             return;
         inbox_dirs_sweep_later(fs);
@@ -190,6 +204,24 @@ void inbox_dir_left(struct vsfs *fs, uint64_t dir)
 }
 
 /* ---- removing emptied directories ---- */
+
+static int entry_is_needed(void *arg, struct tree_walk_entry *entry)
+{
+    const struct ns_dirent *e = entry->dirent;
+
+    (void)arg;
+    return !S_ISDIR(e->attr.mode) || inbox_is_sync_marker(e->name, e->name_len);
+}
+
+/* -ENOTEMPTY: there is a file below it, or the marker of a sync tool, which may be an empty
+ * directory. */
+static int dir_check_unneeded(struct vsfs *fs, uint64_t dir)
+{
+    const struct tree_walk walk = { .meta = fs->meta, .visit = entry_is_needed };
+    const int r = inbox_dir_busy(fs, dir) ? 1 : tree_walk_run(&walk, dir);
+
+    return r == 1 ? -ENOTEMPTY : r;
+}
 
 /* Remove a name if it is a directory without files. RMDIR also removes empty directories below
  * it. */
@@ -200,7 +232,10 @@ static int sweep_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, v
 
     if (!S_ISDIR(e->attr.mode))
         return 0;
-    r = inbox_dir_busy(fs, e->attr.ino) ? -ENOTEMPTY : names_rmdir(fs, dir, e->name, e->name_len);
+    (void)inbox_dir_seen(fs->inbox, dir, e->name, e->name_len, &e->attr);
+    r = dir_check_unneeded(fs, e->attr.ino);
+    if (r == 0)
+        r = names_rmdir(fs, dir, e->name, e->name_len);
     if (r == -ENOTEMPTY)
         return inbox_dirs_sweep(fs, e->attr.ino, *depth + 1);
     if (r < 0)
@@ -212,5 +247,9 @@ static int sweep_one(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, v
 
 int inbox_dirs_sweep(struct vsfs *fs, uint64_t dir, unsigned depth)
 {
-    return depth > INBOX_DEPTH_MAX ? 0 : vsfs_each_name(fs, dir, false, sweep_one, &depth);
+    const int r = depth > INBOX_DEPTH_MAX ? 1 : inbox_is_synced(fs, dir);
+
+    if (r != 0)
+        return r < 0 ? r : 0;
+    return vsfs_each_name(fs, dir, true, sweep_one, &depth);
 }

@@ -169,6 +169,16 @@ void inbox_attr_changed(struct vsfs *fs, uint64_t node, const struct inode *i)
         notify_attr(fs->notify, i->ino);
     if (mirror != 0)
         notify_attr(fs->notify, mirror);
+    inbox_private_changed(fs, node);
+}
+
+bool inbox_node_is_duplicate(struct vsfs *fs, uint64_t node)
+{
+    struct inode *i = inode_is_inbox_node(node) ? inode_find(fs->inodes, node) : NULL;
+    const bool is_duplicate = i != NULL && inbox_alias_is_duplicate(fs->inbox, inbox_name_of(i));
+
+    inode_put(fs->inodes, i);
+    return is_duplicate;
 }
 
 int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino, struct file *f,
@@ -185,6 +195,8 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
     i = f != NULL ? inode_ref(f->inode, fs->inodes) : inode_resolve(fs->inodes, ino);
     if (i == NULL)
         return -ENOMEM;
+    if (inbox_node_is_duplicate(fs, ino))
+        set &= ~(uint32_t)(NS_SET_MODE | NS_SET_UID | NS_SET_GID);
     if (set != 0)
         r = files_setattr(fs, i, set, attr);
     if (r == 0)

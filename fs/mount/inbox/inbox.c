@@ -22,10 +22,14 @@ int inbox_start(struct inbox **ret, struct vsfs *fs)
     b->fs = fs;
     pthread_mutex_init(&b->lock, NULL);
     pthread_mutex_init(&b->card_lock, NULL);
+    for (size_t n = 0; n < INBOX_TWIN_LOCKS; n++)
+        pthread_mutex_init(&b->twin_locks[n], NULL);
     pthread_cond_init(&b->changed, NULL);
     vs_list_init(&b->expected);
     vs_list_init(&b->waits);
     vs_list_init(&b->waiting);
+    for (size_t n = 0; n < INBOX_DIR_BUCKETS; n++)
+        vs_list_init(&b->dir_buckets[n]);
     inbox_dir_seen(b, NS_INO_ROOT, "inbox", 5, &root);
     if (!inbox_has_dir(b, NS_INO_INBOX)) {
         inbox_stop(b);
@@ -59,6 +63,7 @@ void inbox_stop(struct inbox *b)
     inbox_aliases_expire(b, INT64_MAX);
     inbox_videos_clear(b);
     inbox_stems_clear(b);
+    inbox_indexes_expire(b, INT64_MAX);
     HASH_ITER (hh, b->dirs, d, next) {
         HASH_DEL(b->dirs, d);
         free(d);
@@ -66,6 +71,8 @@ void inbox_stop(struct inbox *b)
     vs_list_each (x, &b->expected, link)
         free(x);
     pthread_mutex_destroy(&b->card_lock);
+    for (size_t n = 0; n < INBOX_TWIN_LOCKS; n++)
+        pthread_mutex_destroy(&b->twin_locks[n]);
     pthread_cond_destroy(&b->changed);
     pthread_mutex_destroy(&b->lock);
     free(b);

@@ -12,7 +12,8 @@
  * for INBOX_UNFINISHED_WAIT_S. If the name is taken in the tree by a shorter file with the same
  * beginning, the longer file replaces it. Emptied directories are hidden, and removed after
  * INBOX_DIR_WAIT_S without any operation in the inbox. The files of a camera card or disc wait for
- * each other (fs/mount/inbox/card.h).
+ * each other (fs/mount/inbox/card.h). fs/mount/inbox/route.h has the checks of spelling, privacy
+ * and sync tools.
  *
  * Happy path: the file is flushed and from then on "expected", so that a lookup at its place in the
  * tree waits; it is released, a PUBLISH moves it, and it gets an alias and a line in the log.
@@ -42,6 +43,7 @@
 #define INBOX_EXPECT_WAIT_MS    1000
 #define INBOX_BATCH_GAP_S       2 /* see fs/mount/inbox/sidecar.c */
 #define INBOX_SIDECAR_WAIT_S    10
+#define INBOX_PRIVATE_WAIT_S    60 /* see fs/mount/inbox/private.c */
 #define INBOX_ALIASES_MAX       65536
 #define INBOX_LIST_MAX          4096 /* number of files that inbox_list() returns */
 /* `what` of a result for a file whose content the library had under that name already */
@@ -85,15 +87,30 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                size_t len, uint32_t mode, uint32_t rdev, const char *target, struct ns_attr *ret);
 int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
                struct ns_attr *ret);
-/* Remove a name. This deletes neither the file of an alias nor a complete file of the inbox
- * (fs/mount/inbox/remove.c). */
+/* Free a name for another file. This deletes neither the file of an alias nor a complete file of
+ * the inbox (fs/mount/inbox/remove.c). */
 int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
+/* unlink(2) by the process `pid`, which is 0 if unknown. Unless its program is known to need the
+ * name for another file, this never succeeds while the file stays published. */
+int inbox_remove(struct vsfs *fs, const struct names_caller *who, pid_t pid, uint64_t parent,
+                 const char *name, size_t len);
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len);
 /* Rename with the flags RENAME_NOREPLACE and RENAME_EXCHANGE of rename(2). A directory cannot be
  * moved into or out of the inbox: with -EXDEV mv copies it. -EINVAL if it would be published into
  * itself. */
 int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                  uint64_t new_parent, const char *new_name, size_t new_len, unsigned flags);
+
+/* ---- spellings: functions of fs/mount/inbox/twin.c. `name` has room for any name and a NUL. ----
+ */
+
+/* If this name means a directory of the inbox that is stored in another spelling, replace it by
+ * that one, and return 1. */
+int inbox_respell(struct vsfs *fs, uint64_t parent, char *name, size_t *len);
+/* The same for a name that a directory is about to get: it takes the spelling of the library. */
+int inbox_respell_new_dir(struct vsfs *fs, uint64_t parent, char *name, size_t *len);
+/* Another mount has made or removed this name. It does not block. `b` may be NULL. */
+void inbox_name_changed_elsewhere(struct inbox *b, uint64_t dir, const char *name, size_t len);
 
 /* ---- files: functions of fs/mount/inbox/files.c ---- */
 
@@ -115,8 +132,12 @@ int inbox_setattr(struct vsfs *fs, const struct names_caller *who, uint64_t ino,
                   uint32_t set, const struct ns_attr *attr, const uint64_t *size,
                   struct ns_attr *ret);
 /* The attributes of `i` were changed through `node`: invalidate its other node, or its published
- * directory. */
+ * directory. This may publish files. */
 void inbox_attr_changed(struct vsfs *fs, uint64_t node, const struct inode *i);
+
+/* Say whether this node stands for a dropped duplicate, and leads to a file that the library had
+ * before. The owner, mode and ACL that a copy program then sets are not meant for that file. */
+bool inbox_node_is_duplicate(struct vsfs *fs, uint64_t node);
 
 /* ---- directories that the kernel knows ---- */
 

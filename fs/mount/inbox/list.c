@@ -13,6 +13,7 @@
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/names.h"
 #include "fs/mount/write/wfile.h"
+#include "meta/client/tree_walk.h"
 #include "meta/fence/id_fence.h"
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -122,6 +123,40 @@ void inbox_recover_soon(struct vsfs *fs)
         (void)inbox_task_start(fs->inbox, &(struct inbox_task){ .fn = recover_run }, 0);
 }
 
+static int settle_entry(void *arg, struct tree_walk_entry *entry)
+{
+    struct vsfs *fs = arg;
+    const struct ns_dirent *e = entry->dirent;
+    const struct inbox_settle s = { .ino = e->attr.ino,
+                                    .at = inbox_name(entry->dir, e->name, e->name_len) };
+    struct inbox_task wait;
+
+    if (S_ISDIR(e->attr.mode))
+        inbox_dir_seen(fs->inbox, entry->dir, e->name, e->name_len, &e->attr);
+    else if (!inbox_waiting_find(fs->inbox, s.ino, &wait))
+        (void)inbox_settle(fs, &s); /* A failure is logged, and the file stays. */
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    return fs->inbox->stopping ? -ECANCELED : 0;
+}
+
+int inbox_settle_below(struct vsfs *fs, const struct inbox_settle *s)
+{
+    const struct tree_walk walk = {
+        .meta = fs->meta, .with_attr = true, .visit = settle_entry, .arg = fs
+    };
+
+    return tree_walk_run(&walk, s->ino);
+}
+
+int inbox_settle_below_later(struct vsfs *fs, uint64_t dir, enum inbox_why why, int64_t wait_s)
+{
+    const struct inbox_task t = { .fn = inbox_settle_below,
+                                  .s = { .ino = dir, .at = { .dir = dir } },
+                                  .why = why };
+
+    return inbox_task_start(fs->inbox, &t, wait_s * VS_NS_PER_S);
+}
+
 /* ---- inbox ls ---- */
 
 struct inbox_lister {
@@ -158,7 +193,9 @@ static void list_why(struct vsfs *fs, struct vs_json *j, uint64_t dir, const str
     int failure = list_failure(fs->inbox, path);
     const char *reason = failure < 0 ? vs_err_text(failure) : NULL;
 
-    if (w.why != INBOX_FOR_NOTHING)
+    if (inbox_is_synced(fs, dir) == 1)
+        reason = inbox_why_text(INBOX_FOR_SYNC);
+    else if (w.why != INBOX_FOR_NOTHING)
         reason = inbox_why_text(w.why);
     else if (inbox_is_temporary(e->name, e->name_len))
         reason = "has a temporary name, and is published once it is renamed";
@@ -172,6 +209,8 @@ static void list_why(struct vsfs *fs, struct vs_json *j, uint64_t dir, const str
     else if (failure == 0 && inbox_is_in_card(fs->inbox, dir))
         reason = "waits for the rest of its card, disc or bundle; to publish all of that now: "
                  "vstackfs inbox publish NAME";
+    else if (failure == 0 && inbox_private_waits(fs->inbox, dir))
+        reason = inbox_why_text(INBOX_FOR_PRIVACY);
     if (reason != NULL)
         vs_json_set_text(j, "reason", reason);
     if (w.whole_bytes > 0)

@@ -2,11 +2,17 @@
  *
  * A stored name hides an alias. The alias of a film is added before its PUBLISH, and is found as
  * soon as the stored name is removed. */
+#include "common/base/cleanup.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/model/name.h"
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <sys/stat.h>
+
+#define PROC_PATH_BYTES 32
+#define PROC_NAME_BYTES 32
 
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
 {
@@ -26,6 +32,28 @@ bool inbox_name_stays(struct inbox_name at)
 {
     return inbox_is_temporary(at.text, at.len) ||
            (at.dir == NS_INO_INBOX && inbox_is_ignore_marker(at.text, at.len));
+}
+
+int inbox_rename_stored(struct vsfs *fs, struct inbox_name at, struct inbox_name to)
+{
+    struct ns_entry rename = { .kind = NS_E_RENAME,
+                               .flags = NS_RENAME_NOREPLACE,
+                               .parent = at.dir,
+                               .name = at.text,
+                               .name_len = at.len,
+                               .new_parent = to.dir,
+                               .new_name = to.text,
+                               .new_name_len = to.len };
+
+    return inbox_name_equal(&at, &to) ? 0 : vsfs_change(fs, &rename, NULL);
+}
+
+void inbox_name_changed_elsewhere(struct inbox *b, uint64_t dir, const char *name, size_t len)
+{
+    if (b == NULL)
+        return;
+    inbox_index_note(b, inbox_name(dir, name, len));
+    (void)inbox_marker_note(b, inbox_name(dir, name, len));
 }
 
 int inbox_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
@@ -90,10 +118,10 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
         return r;
     inbox_name_made(fs, inbox_name(parent, name, len));
     inbox_dir_used(fs->inbox, inbox_name(parent, name, len));
-    if (S_ISDIR(mode))
-        inbox_dir_seen(fs->inbox, parent, name, len, ret);
-    else
+    if (!S_ISDIR(mode))
         inbox_named(fs, ret->ino, inbox_name(parent, name, len));
+    else if (inbox_dir_seen(fs->inbox, parent, name, len, ret))
+        inbox_marker_dir_made(fs, inbox_name(parent, name, len), ret);
     return 0;
 }
 
@@ -129,9 +157,11 @@ static int unlinked(struct vsfs *fs, struct inbox_name at, int r)
         inbox_unexpect_name(fs, at);
     else if (r == -ENOENT && inbox_alias_drop(fs, at.dir, at.text, at.len) == 1)
         r = 0; /* The file was published, perhaps a moment ago, so only its alias was removed. */
-    if (r == 0)
-        inbox_dir_left(fs, at.dir);
-    return r;
+    if (r != 0)
+        return r;
+    inbox_marker_changed(fs, at);
+    inbox_dir_left(fs, at.dir);
+    return 0;
 }
 
 int inbox_delete(struct vsfs *fs, struct inbox_name at)
@@ -177,6 +207,76 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
     return found.kind == NAMES_NONE ? unlinked(fs, at, -ENOENT) : inbox_delete(fs, at);
 }
 
+/* ---- unlink(2) ---- */
+
+static enum inbox_intent process_intent(pid_t pid)
+{
+    char path[PROC_PATH_BYTES], program[PROC_NAME_BYTES] = "";
+    VS_AUTO_FD int fd = -1;
+
+    snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
+    fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0 || read(fd, program, sizeof(program) - 1) < 0)
+        return INBOX_INTENT_UNKNOWN;
+    program[strcspn(program, "\n")] = '\0';
+    return inbox_intent_of(program);
+}
+
+/* The file is published, and stays so: the caller may be cleaning up, or may have found its copy in
+ * the library, so that this is the last one. mv accepts ENOENT for a name that it wants to reuse,
+ * but rm -f would hide it. */
+static int refuse_published(struct vsfs *fs, struct inbox_name at, enum inbox_intent intent)
+{
+    if (intent == INBOX_INTENT_DELETE && inbox_alias_find(fs, at.dir, at.text, at.len) != 0)
+        return -EPERM;
+    inbox_alias_drop(fs, at.dir, at.text, at.len);
+    return -ENOENT;
+}
+
+/* Returns an enum inbox_fate. */
+static int withdraw_found(struct vsfs *fs, const struct names_found *found, struct inbox_name at,
+                          uint32_t uid, enum inbox_intent intent)
+{
+    struct inode *i;
+    int r;
+
+    if (found->kind != NAMES_STORED)
+        return found->kind == NAMES_NONE ? INBOX_HAS_LEFT : INBOX_MAY_BE_DELETED;
+    i = inode_get(fs->inodes, found->attr.ino);
+    if (i == NULL)
+        return -ENOMEM;
+    pthread_mutex_lock(&i->names);
+    r = inbox_withdraw(fs, i, at, uid, intent);
+    pthread_mutex_unlock(&i->names);
+    inode_put(fs->inodes, i);
+    return r;
+}
+
+int inbox_remove(struct vsfs *fs, const struct names_caller *who, pid_t pid, uint64_t parent,
+                 const char *name, size_t len)
+{
+    const struct inbox_name at = inbox_name(parent, name, len);
+    const bool is_in_inbox = at.dir != 0 && inbox_has_dir(fs->inbox, parent);
+    const enum inbox_intent intent = is_in_inbox ? process_intent(pid) : INBOX_INTENT_UNKNOWN;
+    struct names_found found;
+    int r;
+
+    if (!is_in_inbox || intent == INBOX_INTENT_REPLACE)
+        return inbox_unlink(fs, parent, name, len);
+    r = names_find(fs, parent, name, len, &found);
+    if (r < 0)
+        return r;
+    names_found_close(fs, &found);
+    r = withdraw_found(fs, &found, at, who->uid, intent);
+    if (r == INBOX_HAS_LEFT)
+        return refuse_published(fs, at, intent);
+    if (r == INBOX_MAY_BE_DELETED)
+        r = names_unlink(fs, parent, name, len);
+    if (r == -ENOENT)
+        return refuse_published(fs, at, intent);
+    return r < 0 ? r : unlinked(fs, at, 0);
+}
+
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
 {
     struct names_found found;
@@ -197,6 +297,7 @@ int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
     if (r < 0)
         return r;
     inbox_dir_gone(fs->inbox, found.attr.ino);
+    inbox_marker_changed(fs, inbox_name(parent, name, len));
     inbox_dir_left(fs, parent);
     return 0;
 }

@@ -3,6 +3,7 @@
 #ifndef VS_FS_MOUNT_INBOX_PARTS_H
 #define VS_FS_MOUNT_INBOX_PARTS_H
 
+#include "fs/mount/inbox/route.h"
 #include "fs/mount/inbox/state.h"
 
 /* ---- functions of fs/mount/inbox/overwrite.c (they wait) ---- */
@@ -14,11 +15,19 @@ void inbox_relinked(struct vsfs *fs, struct inode *i);
 
 /* ---- functions of fs/mount/inbox/remove.c (they wait) ---- */
 /* The name of this stored file is about to be unlinked or replaced. Publish the file, or move it to
- * the trash. The caller holds i->names. 1: the file has left the inbox; 0: it may be deleted. */
+ * the trash. The caller holds i->names. Returns an enum inbox_fate. */
+enum inbox_fate {
+    INBOX_MAY_BE_DELETED,
+    INBOX_HAS_LEFT,  /* It is published, or was moved by somebody else. */
+    INBOX_DISCARDED, /* It is in the trash, or was a duplicate. */
+};
 int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink);
+/* The same for an unlink that may be meant to delete the file. -EPERM: it stays in the inbox. */
+int inbox_withdraw(struct vsfs *fs, struct inode *i, struct inbox_name at, uint32_t uid,
+                   enum inbox_intent intent);
 /* A writer is about to overwrite this upload, which cannot be published. Move it to the trash if it
- * is interrupted or was refused, and nobody else writes it. The caller holds i->names. 1: it has
- * left the inbox. */
+ * is interrupted or was refused, and nobody else writes it. The caller holds i->names. Returns
+ * an enum inbox_fate. */
 int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
 /* A new file gets this name, and is not published yet. The caller holds no lock. */
 void inbox_name_made(struct vsfs *fs, struct inbox_name at);
@@ -37,6 +46,8 @@ bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b);
 struct inbox_name inbox_name_numbered(struct inbox_name at, unsigned number);
 /* Say whether a file is not published while it has this name. */
 bool inbox_name_stays(struct inbox_name at);
+/* Make a RENAME entry that replaces nothing, without any rule of the inbox. (waits) */
+int inbox_rename_stored(struct vsfs *fs, struct inbox_name at, struct inbox_name to);
 /* Like inbox_unlink(), but a stored file is deleted. (waits) */
 int inbox_delete(struct vsfs *fs, struct inbox_name at);
 
@@ -55,6 +66,9 @@ void inbox_unexpect_name(struct vsfs *fs, struct inbox_name at);
 /* ---- functions of fs/mount/inbox/list.c ---- */
 /* Returns 1 if another mount with a valid lease has written this file last. (waits) */
 int inbox_is_theirs(struct vsfs *fs, uint64_t ino);
+/* Call inbox_settle() for the files below the directory s->ino that have no task. (waits) */
+int inbox_settle_below(struct vsfs *fs, const struct inbox_settle *s);
+int inbox_settle_below_later(struct vsfs *fs, uint64_t dir, enum inbox_why why, int64_t wait_s);
 
 /* ---- functions of fs/mount/inbox/task.c ---- */
 /* Run a copy of `task` after the delay. A waiting task replaces those of the same file or name. If
@@ -80,6 +94,8 @@ void inbox_dir_left(struct vsfs *fs, uint64_t dir);
 /* Say whether this directory has provisional files; for the inbox itself also directories below it
  * count. */
 bool inbox_dir_busy(struct vsfs *fs, uint64_t dir);
+/* Return the directory that contains this one; 0 if that is not in the inbox. */
+uint64_t inbox_dir_parent(struct inbox *b, uint64_t dir);
 /* Return the directory of the tree in which the files of this one are published; 0 when unknown. */
 uint64_t inbox_dir_mirror(struct inbox *b, uint64_t dir);
 void inbox_dir_set_mirror(struct inbox *b, uint64_t dir, uint64_t mirror);
@@ -97,6 +113,8 @@ void inbox_alias_set(struct inbox *b, struct inbox_name at, uint64_t ino, struct
 /* Return the place of the file of an alias; waits for a publish in progress. -ENOENT: the file was
  * renamed or removed. (waits) */
 int inbox_alias_place(struct vsfs *fs, struct inbox_name at, struct inbox_name *ret);
+/* Say whether the alias leads to the file that the library had before. */
+bool inbox_alias_is_duplicate(struct inbox *b, struct inbox_name at);
 /* Restore the aliases of the previous worker, and set their records to NULL. */
 void inbox_aliases_restore(struct inbox *b, struct handover_record **records, size_t count);
 /* Free the oldest aliases, as far as they have expired. The caller holds b->lock. */

@@ -22,6 +22,7 @@
 
 enum publish_mode {
     PUBLISH_NORMAL,
+    PUBLISH_OR_WAIT,   /* The file may wait for its directory (fs/mount/inbox/private.c). */
     PUBLISH_BESIDE,    /* Replace nothing. */
     PUBLISH_FOR_TRASH, /* Take any free name, and tell nobody. */
 };
@@ -185,20 +186,6 @@ static struct inbox_name numbered_name(struct vsfs *fs, const struct inbox_settl
     return inbox_stem_name(fs, s->at);
 }
 
-static int rename_in_inbox(struct vsfs *fs, struct inbox_name at, struct inbox_name to)
-{
-    struct ns_entry rename = { .kind = NS_E_RENAME,
-                               .flags = NS_RENAME_NOREPLACE,
-                               .parent = at.dir,
-                               .name = at.text,
-                               .name_len = at.len,
-                               .new_parent = to.dir,
-                               .new_name = to.text,
-                               .new_name_len = to.len };
-
-    return inbox_name_equal(&at, &to) ? 0 : vsfs_change(fs, &rename, NULL);
-}
-
 /* Return what to do if the name is taken, as enum ns_taken. */
 static uint8_t taken_policy(const struct vsfs *fs, struct inbox_name at, enum publish_mode mode)
 {
@@ -214,9 +201,36 @@ static void count_publishing(struct inbox *b, int change)
     b->publishing_count += change;
 }
 
-/* Publish a file without further checks. The caller holds inode->names. */
-static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look,
-                   enum publish_mode mode, struct ns_answer *ret)
+/* Find the route of the file, and keep it as private as it is. 1: it waits instead. */
+static int publish_route(struct vsfs *fs, const struct inbox_settle *s, enum publish_mode mode,
+                         struct inbox_route *ret)
+{
+    struct ns_entry change = { .kind = NS_E_SETATTR, .ino = s->ino, .set = NS_SET_MODE };
+    struct ns_attr file;
+    int r;
+
+    for (;;) { /* Each round means that an exposed directory has been opened. */
+        r = inbox_route_find(fs, source_dir(s), ret);
+        if (r < 0 || ret->exposed.ino == 0)
+            return r;
+        r = inbox_stat(fs, s->at, &file);
+        if (r < 0 || file.ino != s->ino)
+            return r < 0 ? r : -ENOENT;
+        change.attr.mode = inbox_private_mode(ret, &file);
+        if (change.attr.mode == file.mode)
+            return 0;
+        if (mode != PUBLISH_OR_WAIT || !inbox_private_is_busy(fs->inbox, ret))
+            return vsfs_change(fs, &change, NULL);
+        r = inbox_private_wait(fs, ret);
+        if (r != 0)
+            return r;
+    }
+}
+
+/* Give the file its final name in the inbox, which *name follows, and make the PUBLISH entry. */
+static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
+                         const struct inbox_look *look, enum publish_mode mode, uint64_t target,
+                         struct inbox_name *name, struct ns_answer *ret)
 {
     struct ns_entry e = { .kind = NS_E_PUBLISH,
                           .parent = source_dir(s),
@@ -224,32 +238,58 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
                           .ino = look->part,
                           .base_version = look->part_version,
                           .count = look->version };
-    struct inbox_name name = numbered_name(fs, s, look, mode);
+    struct inbox_name to = numbered_name(fs, s, look, mode);
     struct ns_attr there;
-    const bool wants_alias = !s->recover && !s->omits_alias && mode != PUBLISH_FOR_TRASH;
-    bool alias = false;
-    int r;
+    int r = inbox_rename_stored(fs, s->at, to);
 
+    if (r == 0)
+        *name = to;
+    else if (s->card_dir != 0) /* Without its number, a file would join another card. */
+        return r;
     /* The journal checks that the compared file is unchanged only if that file is shorter. */
-    if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, name), &there) == 0 &&
+    if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, *name), &there) == 0 &&
         there.ino == look->part && there.version == look->part_version)
         e.taken = NS_TAKEN_REPLACE;
+    VS_LOCK_SCOPE(inbox_twin_lock(fs->inbox, *name));
+    r = inbox_twin_avoid(fs, *name, target, e.taken, &to);
+    if (r == 1) {
+        e.taken = e.taken == NS_TAKEN_REFUSE ? NS_TAKEN_REFUSE : NS_TAKEN_KEEP_BOTH;
+        r = inbox_rename_stored(fs, *name, to);
+        if (r == 0)
+            *name = to;
+    }
+    if (r < 0)
+        return r;
     if (look->heal)
         e.taken |= NS_TAKEN_HEAL;
     /* With `at_once` the owner of the mount has decided, so access rights are not checked. */
     if (!s->at_once)
         e.taken |= NS_TAKEN_CHECKED;
+    e.name = name->text;
+    e.name_len = name->len;
+    return vsfs_change(fs, &e, ret);
+}
+
+/* Publish a complete file. The caller holds inode->names. */
+static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct inbox_look *look,
+                   enum publish_mode mode, struct ns_answer *ret)
+{
+    const bool wants_alias = !s->recover && !s->omits_alias && mode != PUBLISH_FOR_TRASH;
+    struct inbox_name name = s->at;
+    struct inbox_route route;
+    bool alias = false;
+    int r = publish_route(fs, s, mode, &route);
+
+    if (r == 1) {
+        inbox_unexpect(fs, s->ino);
+        return 0;
+    }
     /* If there are too many aliases, the film is published without one. */
-    if (wants_alias && fs->opt.alias_s > 0)
+    if (r == 0 && wants_alias && fs->opt.alias_s > 0)
         alias = inbox_alias_add(fs->inbox, s->at, s->ino) == 0;
-    r = rename_in_inbox(fs, s->at, name);
-    if (r < 0)
-        name = s->at;
-    e.name = name.text;
-    e.name_len = name.len;
     count_publishing(fs->inbox, 1);
-    if (r == 0 || s->card_dir == 0) /* Without its number, a file would join another card. */
-        r = vsfs_change(fs, &e, ret);
+    if (r == 0)
+        r = publish_entry(fs, s, look, mode, route.target.ino, &name, ret);
     if (r == 0)
         published(fs, s, ret, look, mode);
     count_publishing(fs->inbox, -1);
@@ -355,6 +395,13 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
         return 0;
     if (r < 0)
         return r;
+    r = inbox_is_synced(fs, s->at.dir);
+    if (r != 0) {
+        inbox_unexpect(fs, s->ino);
+        if (r == 1)
+            r = s->at_once ? -EPERM : 0;
+        return r;
+    }
     facts.writers = inode_state(i).writers > 0;
     if (s->at_once && facts.writers)
         return -EBUSY;
@@ -368,7 +415,7 @@ static int settle_locked(struct vsfs *fs, const struct inbox_settle *s, struct i
     if (v == INBOX_PUBLISH && inbox_is_in_card(fs->inbox, s->at.dir))
         return s->at_once ? inbox_card_publish_now(fs, s) : inbox_card_file_ready(fs, s);
     if (v == INBOX_PUBLISH)
-        return publish(fs, s, look, PUBLISH_NORMAL, &answer);
+        return publish(fs, s, look, s->at_once ? PUBLISH_NORMAL : PUBLISH_OR_WAIT, &answer);
     if (v == INBOX_WAIT && (look->why == INBOX_FOR_START || inbox_waits_for_number(look->why)))
         /* A lookup in the tree can end this wait, so the file stays expected. */
         return settle_wait(fs, s, &attr, look);
@@ -433,6 +480,9 @@ static int publish_first(struct vsfs *fs, uint64_t ino, struct inbox_name at,
     if (!S_ISREG(attr.mode) || attr.size == 0 || (attr.flags & NS_F_FLUSHED) == 0 ||
         file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP || inbox_is_recording(fs, ino, at))
         return 0;
+    r = inbox_is_synced(fs, at.dir);
+    if (r != 0)
+        return r < 0 ? r : 0;
     if (inbox_is_in_card(fs->inbox, at.dir)) {
         r = inbox_card_publish_now(fs, &s);
     } else {
@@ -459,7 +509,7 @@ int inbox_publish_for_trash(struct vsfs *fs, uint64_t ino, struct inbox_name at,
 {
     struct inbox_settle s = { .ino = ino, .at = at };
     struct inbox_look look = { 0 };
-    struct ns_answer a;
+    struct ns_answer a = { 0 };
     int r;
 
     (void)inbox_look_at_target(fs, &s, NULL, &look);

@@ -1,13 +1,15 @@
 /* remove: keeps the content of a file whose name in the inbox is removed or replaced.
  *
- * mv and tar unlink a name before they reuse it, so an unlink is no evidence that a file is
- * unwanted. A complete file is published first. Files that do not belong into the library as they
- * are go to the trash. The trash records only changes to the library, so such a file is published
- * and then deleted there. If it may have been complete, and its name is reused within
- * INBOX_REUSE_WAIT_S, the unlink was part of a replacement, and the file is restored.
+ * mv and tar unlink a name before they reuse it, so an unlink alone is no evidence that a file is
+ * unwanted. If the name is known to be needed for another file, a complete file is published first.
+ * Otherwise it goes to the trash, like the files that do not belong into the library as they are.
+ * The trash records only changes to the library, so such a file is published and then deleted
+ * there. If it may have been complete, and its name is reused within INBOX_REUSE_WAIT_S, the unlink
+ * was part of a replacement, and the file is restored.
  *
  * Failure: after an error or a crash between two steps, the file is in the library or in the
  * trash. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
@@ -123,7 +125,7 @@ static int trash_change(struct vsfs *fs, enum trash_op op, const struct inbox_re
     return 0;
 }
 
-/* Move a file of the inbox to the trash. 1: it has left the inbox; 0: the trash is off, or the
+/* Move a file of the inbox to the trash. INBOX_MAY_BE_DELETED: the trash is off, or the
  * owner may not write to the library directory. The caller holds inode->names. */
 static int discard(struct vsfs *fs, uint64_t ino, struct inbox_name at, bool may_return)
 {
@@ -135,20 +137,20 @@ static int discard(struct vsfs *fs, uint64_t ino, struct inbox_name at, bool may
         return r;
     r = inbox_publish_for_trash(fs, ino, at, &file.place);
     if (r < 0)
-        return r == -EACCES ? 0 : r == -ENOENT ? 1 : r;
+        return r == -EACCES ? 0 : r == -ENOENT ? INBOX_HAS_LEFT : r;
     if (file.place.dir == 0)
-        return 1; /* The library has the same content. */
+        return INBOX_DISCARDED; /* The library has the same content. */
     inbox_path(fs->inbox, at, path);
     r = trash_change(fs, TRASH_OP_UNLINK, &file);
     if (r < 0) {
         vs_warn("inbox: %s: cannot be moved to the trash: %s -> it is in the library", path,
                 vs_err_text(r));
-        return 1;
+        return INBOX_HAS_LEFT;
     }
     vs_info("inbox: %s -> trash", path);
     if (may_return && (fs->opt.taken != NS_TAKEN_REFUSE || file.place.len == at.len))
         recent_add(fs->inbox, file, INBOX_REUSE_WAIT_S);
-    return 1;
+    return INBOX_DISCARDED;
 }
 
 static void restore(struct vsfs *fs, const struct inbox_recent *file)
@@ -171,39 +173,98 @@ static void restore(struct vsfs *fs, const struct inbox_recent *file)
 
 /* ---- before a name is removed or replaced ---- */
 
-int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink)
+#define IS_FLUSHED (INBOX_DISCARDED + 1)
+
+/* Handle the files that are never published to free their name. Returns an enum inbox_fate, or for
+ * any other file IS_FLUSHED and its attributes. */
+static int preserve_unpublishable(struct vsfs *fs, struct inode *i, struct inbox_name at,
+                                  bool is_unlink, bool may_return, struct ns_attr *attr)
 {
-    /* From the trash, a file would be restored into the folder of another card. */
-    const bool is_in_card = inbox_is_in_card(fs->inbox, at.dir);
-    bool is_open = inode_state(i).writers > 0;
-    struct ns_attr attr;
     int r;
 
-    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_name_stays(at))
-        return 0;
-    r = inbox_stat(fs, at, &attr);
-    if (r < 0 || attr.ino != i->ino)
-        return r == 0 || r == -ENOENT ? 1 : r;
-    if (!S_ISREG(attr.mode) || attr.size == 0 || (is_unlink && attr.nlink > 1) ||
+    if (!inbox_has_dir(fs->inbox, at.dir) || inbox_name_stays(at) ||
+        inbox_is_sync_marker(at.text, at.len))
+        return INBOX_MAY_BE_DELETED;
+    r = inbox_stat(fs, at, attr);
+    if (r < 0 || attr->ino != i->ino)
+        return r == 0 || r == -ENOENT ? INBOX_HAS_LEFT : r;
+    if (!S_ISREG(attr->mode) || attr->size == 0 || (is_unlink && attr->nlink > 1) ||
         file_kind_of(at.text, at.len) == FILE_KIND_DESKTOP)
-        return 0;
-    if ((attr.flags & NS_F_FLUSHED) == 0) {
-        r = is_open ? 0 : discard(fs, i->ino, at, false);
-        return r == -ENOSPC ? 0 : r; /* It must be possible to free space. */
+        return INBOX_MAY_BE_DELETED;
+    if ((attr->flags & NS_F_FLUSHED) == 0) {
+        r = inode_state(i).writers > 0 ? INBOX_MAY_BE_DELETED : discard(fs, i->ino, at, false);
+        return r == -ENOSPC ? INBOX_MAY_BE_DELETED : r; /* It must be possible to free space. */
     }
+    r = inbox_is_synced(fs, at.dir);
+    if (r != 0)
+        return r < 0 ? r : discard(fs, i->ino, at, false);
     if (inbox_is_recording(fs, i->ino, at))
-        return inbox_is_playlist(at.text, at.len) ? 0 : discard(fs, i->ino, at, true);
+        return inbox_is_playlist(at.text, at.len) ? 0 : discard(fs, i->ino, at, may_return);
     if (is_unlink && inbox_is_intermediate(at.text, at.len))
-        return discard(fs, i->ino, at, true);
+        return discard(fs, i->ino, at, may_return);
     if (is_unlink) /* It may be unknown if another mount has written the file. */
         inode_set_name(i, at.dir, at.text, at.len);
+    return IS_FLUSHED;
+}
+
+static int preserve_flushed(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink,
+                            const struct ns_attr *attr)
+{
+    /* From the trash, a file would be restored into the folder of another card. */
+    const bool may_discard = is_unlink && !inbox_is_in_card(fs->inbox, at.dir);
+    int r;
+
     /* A file manager removes its partial copy when the user cancels. */
-    if (is_unlink && !is_in_card && (is_open || inbox_is_unfinished(fs, i, &attr))) {
+    if (may_discard && (inode_state(i).writers > 0 || inbox_is_unfinished(fs, i, attr))) {
         r = discard(fs, i->ino, at, true);
         return r != 0 ? r : inbox_publish_beside(fs, i->ino, at);
     }
     r = inbox_publish_first(fs, i->ino, at);
     return r != 0 ? r : discard(fs, i->ino, at, false); /* The library has refused it. */
+}
+
+int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink)
+{
+    struct ns_attr attr;
+    const int r = preserve_unpublishable(fs, i, at, is_unlink, true, &attr);
+
+    return r == IS_FLUSHED ? preserve_flushed(fs, i, at, is_unlink, &attr) : r;
+}
+
+/* Say whether the library refuses the file, so that it would never leave the inbox. */
+static bool is_refused(struct vsfs *fs, uint64_t ino, struct inbox_name at)
+{
+    struct inbox_name place = inbox_target(fs->inbox, at);
+    struct inbox_task wait;
+    struct ns_attr there;
+
+    if (inbox_waiting_find(fs->inbox, ino, &wait) && wait.why == INBOX_FOR_RIGHTS)
+        return true;
+    return fs->opt.taken == NS_TAKEN_REFUSE && inbox_stat_folded(fs, &place, &there) == 0;
+}
+
+int inbox_withdraw(struct vsfs *fs, struct inode *i, struct inbox_name at, uint32_t uid,
+                   enum inbox_intent intent)
+{
+    const bool deletes = intent == INBOX_INTENT_DELETE;
+    struct ns_attr attr;
+    bool is_owner;
+    int r = preserve_unpublishable(fs, i, at, true, !deletes, &attr);
+
+    VS_ASSERT(intent != INBOX_INTENT_REPLACE);
+    if (r != IS_FLUSHED)
+        return r;
+    /* Permission to upload is no permission to delete the uploads of others. */
+    is_owner = uid == attr.uid || uid == 0 || uid == getuid();
+    /* mv may be bringing the next card, so only rm takes a file out of one. */
+    if (is_owner && (deletes || !inbox_is_in_card(fs->inbox, at.dir))) {
+        r = discard(fs, i->ino, at, !deletes);
+        if (r != INBOX_MAY_BE_DELETED || is_refused(fs, i->ino, at))
+            return r;
+    }
+    if (deletes) /* Without a trash, a clean-up of the inbox would destroy the only copy. */
+        return -EPERM;
+    return preserve_flushed(fs, i, at, true, &attr);
 }
 
 int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr)
@@ -257,6 +318,7 @@ void inbox_name_made(struct vsfs *fs, struct inbox_name at)
 
     if (!inbox_has_dir(fs->inbox, at.dir))
         return;
+    (void)inbox_marker_note(fs->inbox, at);
     if (recent_take(fs->inbox, at, true, &file))
         restore(fs, &file);
     if (original.dir == 0)

@@ -156,11 +156,13 @@ static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_n
     if (found_dir(f)) {
         struct meta_req dir = { .op = META_GETATTR, .ino = f->attr.ino };
         const bool was_in_card = inbox_is_in_card(fs->inbox, f->attr.ino);
+        const bool was_held =
+            inbox_is_synced(fs, f->attr.ino) != 0 || inbox_private_waits(fs->inbox, f->attr.ino);
 
         inbox_dir_moved(fs->inbox, f->attr.ino, to);
         if (inbox_has_dir(fs->inbox, to.dir) && meta_call(fs->meta, &dir) == 0)
             inbox_dir_set_mirror(fs->inbox, f->attr.ino, dir.attr.mirror);
-        if (was_in_card) /* Its files have no waits of their own. */
+        if (was_in_card || was_held) /* Its files have no waits of their own. */
             inbox_recover_soon(fs);
         return;
     }
@@ -179,6 +181,7 @@ static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const s
         renamed(fs, &e->dst, e->from);
     if (mirror == 0)
         return;
+    inbox_index_note(fs->inbox, inbox_name(mirror, e->to.text, e->to.len));
     /* The journal may have renamed the directory's counterpart in the tree, too. */
     notify_entry(fs->notify, mirror, e->from.text, e->from.len);
     notify_attr(fs->notify, mirror);
@@ -228,6 +231,17 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
 
 /* ---- renaming the alias of a published film ---- */
 
+/* -EEXIST: another file of the library has the name `to`, or a twin of it. */
+static int twin_check(struct vsfs *fs, struct inbox_name from, struct inbox_name to)
+{
+    struct ns_attr there;
+    const int r = inbox_stat_folded(fs, &to, &there);
+
+    if (r < 0)
+        return r == -ENOENT ? 0 : r;
+    return inbox_name_equal(&from, &to) ? 0 : -EEXIST;
+}
+
 static int rename_alias(struct vsfs *fs, struct rename_ends *e)
 {
     bool inside = inbox_has_dir(fs->inbox, e->to.dir);
@@ -237,6 +251,9 @@ static int rename_alias(struct vsfs *fs, struct rename_ends *e)
 
     if (r < 0 || to.dir == 0)
         return r < 0 ? r : -ENOENT;
+    r = inside ? twin_check(fs, from, to) : 0;
+    if (r < 0)
+        return r;
     /* A rename within the inbox never replaces a published film. */
     r = inbox_rename(fs, from.dir, from.text, from.len, to.dir, to.text, to.len,
                      inside ? RENAME_NOREPLACE : e->flags);
@@ -374,6 +391,9 @@ int inbox_rename(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
     }
     if (r != 0)
         return r == -ESTALE ? -ENOENT : r > 0 ? -ESTALE : r;
+    inbox_index_note(fs->inbox, e.to);
+    inbox_marker_changed(fs, e.from);
+    (void)inbox_marker_note(fs->inbox, e.to);
     inbox_waiting_name_gone(fs->inbox, e.from);
     inbox_dir_left(fs, parent);
     return 0;

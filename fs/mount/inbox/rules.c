@@ -65,6 +65,43 @@ bool inbox_is_ignore_marker(const char *name, size_t len)
     return inbox_glob(".plexignore", name, len) || inbox_glob(".nomedia", name, len);
 }
 
+bool inbox_is_sync_marker(const char *name, size_t len)
+{
+    static const char *const patterns[] = {
+        ".stfolder",                 /* Syncthing */
+        ".sync",                     /* Resilio Sync */
+        ".sync_*.db",                /* Nextcloud and ownCloud */
+        "._sync_*.db",               /* their older clients */
+        ".csync_journal.db",         /* their oldest clients */
+        ".dropbox",                  /* Dropbox */
+        ".dropbox.cache",            /* Dropbox */
+        ".tmp.drivedownload",        /* Google Drive */
+        ".SynologyWorkingDirectory", /* Synology Drive */
+        ".debris",                   /* MEGA */
+        "sync.ffs_db",               /* FreeFileSync on Windows */
+        ".sync.ffs_db",              /* FreeFileSync elsewhere */
+        "_gsdata_",                  /* GoodSync */
+        "RCLONE_TEST",               /* rclone bisync --check-access */
+    };
+
+    return inbox_glob_any(patterns, sizeof(patterns) / sizeof(patterns[0]), name, len);
+}
+
+enum inbox_intent inbox_intent_of(const char *program)
+{
+    /* mv is missing, because it also unlinks its source. It accepts the reply to an unknown intent.
+     */
+    static const char *const replacers[] = { "tar",   "gtar", "bsdtar", "cpio",    "bsdcpio", "pax",
+                                             "unzip", "7z*",  "cp",     "install", "ln" };
+
+    if (strcmp(program, "rm") == 0)
+        return INBOX_INTENT_DELETE;
+    if (inbox_glob_any(replacers, sizeof(replacers) / sizeof(replacers[0]), program,
+                       strlen(program)))
+        return INBOX_INTENT_REPLACE;
+    return INBOX_INTENT_UNKNOWN;
+}
+
 /* Return the position of the dot before the last tag of a video or sound file; 0 if it has none. */
 static size_t media_tag_at(const char *name, size_t len)
 {
@@ -121,6 +158,11 @@ const char *inbox_why_text(enum inbox_why why)
                              "user who runs the mount: vstackfs inbox publish NAME",
         [INBOX_FOR_ORIGINAL] = "is a copy of the library file of that name, which a move would "
                                "remove next; it takes that place then, or is dropped after a day",
+        [INBOX_FOR_PRIVACY] = "its folder is more private than that of the library; unless the "
+                              "folder is opened within a minute, it is published as a private file",
+        [INBOX_FOR_SYNC] = "stays, because a two-way sync such as Syncthing has marked its folder, "
+                           "and would delete a published file on the other devices -> sync with a "
+                           "folder of the library instead",
     };
 
     return texts[why];

@@ -22,6 +22,9 @@ bool inbox_is_temporary(const char *name, size_t len);
  * is not published, because it would hide the whole library. */
 bool inbox_is_ignore_marker(const char *name, size_t len);
 
+/* Say whether a two-way sync tool marks its folder with a file or directory of this name. */
+bool inbox_is_sync_marker(const char *name, size_t len);
+
 /* Say whether this is the name of a file that yt-dlp deletes or renames when it has finished: a
  * track, "NAME.fFORMAT.EXT", or the output of a postprocessor, "NAME.temp.EXT". */
 bool inbox_is_intermediate(const char *name, size_t len);
@@ -53,11 +56,22 @@ enum inbox_why {
     INBOX_FOR_MERGE,    /* See inbox_is_intermediate(). */
     INBOX_FOR_RIGHTS,   /* The owner of its directory may not write to the target directory. */
     INBOX_FOR_ORIGINAL, /* See fs/mount/inbox/original.c. */
+    INBOX_FOR_PRIVACY,  /* See fs/mount/inbox/private.c. */
+    INBOX_FOR_SYNC,     /* See fs/mount/inbox/synced.c. */
 };
 /* Return the reason as text for users; NULL if there is none. */
 const char *inbox_why_text(enum inbox_why why);
 /* Say whether the file waits only to learn its number from another file. */
 bool inbox_waits_for_number(enum inbox_why why);
+
+/* What a program means by an unlink in the inbox. */
+enum inbox_intent {
+    INBOX_INTENT_UNKNOWN,
+    INBOX_INTENT_DELETE,
+    INBOX_INTENT_REPLACE, /* It needs the name for another file. */
+};
+/* Return the intent of the program with this name, as in /proc/PID/comm. */
+enum inbox_intent inbox_intent_of(const char *program);
 
 struct inbox_facts {
     const struct ns_attr *attr; /* committed attributes */

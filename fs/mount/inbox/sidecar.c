@@ -23,7 +23,7 @@ struct inbox_video {
     unsigned number; /* 0: it was only found in the library */
     int64_t published_ns;
     bool is_followed; /* Another video of this name has begun to arrive. */
-    uint8_t key[];    /* the key of a struct inbox_name */
+    uint8_t key[];    /* that of a struct inbox_key */
 };
 
 /* The caller holds b->lock, or is the only thread. */
@@ -41,10 +41,11 @@ void inbox_videos_clear(struct inbox *b)
 static struct inbox_video *video_get(struct inbox *b, struct inbox_name at, size_t stem,
                                      bool create)
 {
-    unsigned key_len = (unsigned)(sizeof(at.dir) + stem);
+    const struct inbox_key key = inbox_key(at.dir, at.text, stem);
+    const unsigned key_len = INBOX_KEY_BYTES(key);
     struct inbox_video *v;
 
-    HASH_FIND(hh, b->videos, &at.dir, key_len, v);
+    HASH_FIND(hh, b->videos, &key.dir, key_len, v);
     if (v != NULL || !create || stem == 0)
         return v;
     if (HASH_COUNT(b->videos) == VIDEOS_MAX)
@@ -52,7 +53,7 @@ static struct inbox_video *video_get(struct inbox *b, struct inbox_name at, size
     v = calloc(1, sizeof(*v) + key_len);
     if (v == NULL)
         return NULL;
-    memcpy(v->key, (char *)&at + offsetof(struct inbox_name, dir), key_len);
+    memcpy(v->key, (const char *)&key + offsetof(struct inbox_key, dir), key_len);
     if (vs_table_add(b->videos, key[0], key_len, v))
         return v;
     free(v);

@@ -30,7 +30,7 @@ struct inbox_stem {
     struct stem_batch batch;
     unsigned last_number; /* of any batch */
     int64_t published_ns;
-    uint8_t key[]; /* the key of a struct inbox_name */
+    uint8_t key[]; /* that of a struct inbox_key */
 };
 
 /* ---- the table ---- */
@@ -49,20 +49,21 @@ void inbox_stems_clear(struct inbox *b)
 /* Find or add the stem of a name; NULL on failure. The caller holds b->lock. */
 static struct inbox_stem *stem_get(struct inbox *b, struct inbox_name at)
 {
-    const unsigned key_len = (unsigned)(sizeof(at.dir) + file_stem_bytes(at.text, at.len));
+    const struct inbox_key key = inbox_key(at.dir, at.text, file_stem_bytes(at.text, at.len));
+    const unsigned key_len = INBOX_KEY_BYTES(key);
     const struct inbox_dir *d = inbox_dir_find(b, at.dir);
     struct inbox_stem *s;
 
     if (d == NULL)
         return NULL;
-    HASH_FIND(hh, b->stems, &at.dir, key_len, s);
+    HASH_FIND(hh, b->stems, &key.dir, key_len, s);
     if (s == NULL) {
         if (HASH_COUNT(b->stems) == STEMS_MAX)
             inbox_stems_clear(b);
         s = calloc(1, sizeof(*s) + key_len);
         if (s == NULL)
             return NULL;
-        memcpy(s->key, (char *)&at + offsetof(struct inbox_name, dir), key_len);
+        memcpy(s->key, (const char *)&key + offsetof(struct inbox_key, dir), key_len);
         if (!vs_table_add(b->stems, key[0], key_len, s)) {
             free(s);
             return NULL;
@@ -75,9 +76,10 @@ static struct inbox_stem *stem_get(struct inbox *b, struct inbox_name at)
 
 static unsigned name_hash(struct inbox_name at)
 {
+    const struct inbox_key key = inbox_key(at.dir, at.text, at.len);
     unsigned hash;
 
-    HASH_VALUE(at.text, at.len, hash);
+    HASH_VALUE(key.text, key.len, hash);
     return hash;
 }
 
@@ -208,10 +210,10 @@ enum place { PLACE_IS_FREE, PLACE_HAS_SAME, PLACE_HAS_OTHER };
 /* Say what the library has under the name of the file with this number. */
 static enum place place_of(const struct stem_file *f, unsigned number)
 {
-    const struct inbox_name name = inbox_name_numbered(f->at, number);
+    struct inbox_name place = inbox_target(f->fs->inbox, inbox_name_numbered(f->at, number));
     struct ns_attr there;
 
-    if (inbox_stat(f->fs, inbox_target(f->fs->inbox, name), &there) < 0)
+    if (inbox_stat_folded(f->fs, &place, &there) < 0)
         return PLACE_IS_FREE;
     return f->attr.size == 0 || inbox_is_duplicate(f->fs, &f->attr, &there) ? PLACE_HAS_SAME
                                                                             : PLACE_HAS_OTHER;

@@ -7,6 +7,51 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+struct inbox_key inbox_key(uint64_t dir, const char *text, size_t len)
+{
+    struct inbox_key key = { .dir = dir };
+
+    key.len = name_fold_case(text, len, key.text);
+    return key;
+}
+
+bool inbox_name_equal_folded(const struct inbox_name *a, const struct inbox_name *b)
+{
+    const struct inbox_key x = inbox_key(a->dir, a->text, a->len);
+    const struct inbox_key y = inbox_key(b->dir, b->text, b->len);
+
+    return x.dir == y.dir && x.len == y.len && memcmp(x.text, y.text, x.len) == 0;
+}
+
+static struct vs_list *dir_bucket(struct inbox *b, struct inbox_name at)
+{
+    const struct inbox_key key = inbox_key(at.dir, at.text, at.len);
+    unsigned hash;
+
+    HASH_VALUE(&key.dir, INBOX_KEY_BYTES(key), hash);
+    return &b->dir_buckets[hash % INBOX_DIR_BUCKETS];
+}
+
+struct inbox_name inbox_dir_twin(struct inbox *b, struct inbox_name at)
+{
+    const struct inbox_dir *parent;
+    struct vs_list *bucket;
+    struct inbox_dir *d;
+
+    VS_LOCK_SCOPE(&b->lock);
+    parent = inbox_dir_find(b, at.dir);
+    if (parent == NULL || parent->children == 0)
+        return (struct inbox_name){ 0 };
+    bucket = dir_bucket(b, at);
+    vs_list_each (d, bucket, twin_link) {
+        const bool is_same = d->at.len == at.len && memcmp(d->at.text, at.text, at.len) == 0;
+
+        if (!is_same && inbox_name_equal_folded(&d->at, &at))
+            return d->at;
+    }
+    return (struct inbox_name){ 0 };
+}
+
 struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino)
 {
     struct inbox_dir *d;
@@ -31,11 +76,14 @@ static void dir_set_name(struct inbox *b, struct inbox_dir *d, struct inbox_name
     dir_count_child(b, at.dir, 1);
     d->at = at.len > 0 ? at : inbox_name(at.dir, d->at.text, d->at.len);
     d->is_classified &= at.len == 0;
+    vs_list_del(&d->twin_link);
+    vs_list_add(dir_bucket(b, d->at), &d->twin_link);
 }
 
 void inbox_dir_delete(struct inbox *b, struct inbox_dir *d)
 {
     dir_count_child(b, d->at.dir, -1);
+    vs_list_del(&d->twin_link);
     HASH_DEL(b->dirs, d);
     free(d);
 }
@@ -59,6 +107,7 @@ bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t l
             free(d);
             return true; /* Files below it are published only at the next start. */
         }
+        vs_list_init(&d->twin_link);
     }
     dir_set_name(b, d, inbox_name(parent, name, len));
     d->mirror = d->ino == NS_INO_INBOX ? NS_INO_ROOT : dir->mirror;

@@ -11,6 +11,7 @@
 
 #include "common/base/list.h"
 #include "common/os/worker.h"
+#include "common/text/name_fold.h"
 #include "fs/mount/inode/inode_table.h"
 #include <string.h>
 
@@ -18,6 +19,8 @@
 #define INBOX_PATH_MAX    4096
 #define INBOX_RESULTS_MAX 64 /* number of results that `inbox ls` shows */
 #define INBOX_RECENT_MAX  64
+#define INBOX_DIR_BUCKETS 4096
+#define INBOX_TWIN_LOCKS  64
 #define INBOX_DEPTH_MAX   256 /* number of directories in a path below the inbox */
 
 /* A name in a directory, passed by value. `dir` and the used part of `text` are its hash key. */
@@ -37,6 +40,17 @@ static inline struct inbox_name inbox_name(uint64_t dir, const char *text, size_
     return n;
 }
 
+/* A hash key like that of struct inbox_name, which is equal for *twins*: names that differ only in
+ * case or in their Unicode normalization. */
+struct inbox_key {
+    size_t len;
+    uint64_t dir;
+    char text[NAME_FOLD_BYTES];
+};
+struct inbox_key inbox_key(uint64_t dir, const char *text, size_t len);
+/* Say whether two names are equal or twins. */
+bool inbox_name_equal_folded(const struct inbox_name *a, const struct inbox_name *b);
+
 /* The inbox, or a directory in it. The kernel looks up a directory before it uses anything in it,
  * so every directory in use is in this table. */
 struct inbox_dir {
@@ -51,7 +65,13 @@ struct inbox_dir {
     unsigned children;           /* number of directories in `dirs` whose parent it is */
     bool is_card;                /* by its name; valid if `is_classified` */
     bool is_classified;
-    bool emptied; /* whether it is hidden in listings and will be removed */
+    int64_t tree_active_ns; /* last activity in it or below it */
+    /* see fs/mount/inbox/synced.c */
+    uint64_t marker_changes,
+        marker_listed; /* `has_marker` is current if the second is the greater */
+    bool has_marker;
+    struct vs_list twin_link; /* in b->dir_buckets */
+    bool emptied;             /* whether it is hidden in listings and will be removed */
     UT_hash_handle hh;
 };
 
@@ -77,12 +97,16 @@ struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
     pthread_mutex_t card_lock; /* see fs/mount/inbox/card.c */
-    pthread_cond_t changed;    /* signalled when a task or a publish has ended */
+    /* held from the search for a twin until the PUBLISH; inside card_lock, outside `lock` */
+    pthread_mutex_t twin_locks[INBOX_TWIN_LOCKS];
+    pthread_cond_t changed; /* signalled when a task or a publish has ended */
     bool stopping;
     unsigned tasks; /* number of tasks, waiting ones included; the stop waits for them */
     struct vs_worker late_recovery; /* waits for the fence, see inbox_recover() */
     _Atomic int64_t last_use_ns;
     struct inbox_dir *dirs;
+    struct vs_list dir_buckets[INBOX_DIR_BUCKETS]; /* `dirs`, by the hash of their inbox_key() */
+    struct inbox_index *indexes;
     struct inbox_alias *aliases;
     struct inbox_video *videos;
     struct inbox_stem *stems;
@@ -101,6 +125,8 @@ struct inbox_dir *inbox_dir_find(struct inbox *b, uint64_t ino);
 bool inbox_dir_seen(struct inbox *b, uint64_t parent, const char *name, size_t len,
                     const struct ns_attr *dir);
 bool inbox_has_dir(struct inbox *b, uint64_t dir);
+/* Return the name of a known directory of the inbox that is a twin of `at`; otherwise no name. */
+struct inbox_name inbox_dir_twin(struct inbox *b, struct inbox_name at);
 /* ---- functions of fs/mount/inbox/dirs.c ---- */
 /* Remove a directory from the table. The caller holds b->lock. */
 void inbox_dir_delete(struct inbox *b, struct inbox_dir *d);

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
+#include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/inode_table.h"
@@ -132,6 +133,7 @@ static void apply_name_change(struct feed_follow *w, const struct feed_change *c
     struct vsfs *fs = w->fs;
 
     cache_guard_note_name(fs->guard, c->dir, c->name, c->name_len);
+    inbox_name_changed_elsewhere(fs->inbox, c->dir, c->name, c->name_len);
     if (!inode_is_known(fs->inodes, c->dir) && c->dir != NS_INO_ROOT)
         return;
     notify_entry(fs->notify, c->dir, c->name, c->name_len);

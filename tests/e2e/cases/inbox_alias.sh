@@ -48,11 +48,11 @@ await 5 exists "$MNT/r (2).mp4"
 same "$film" "$MNT/r.mp4"
 same "$WORK/other" "$MNT/r (2).mp4"
 
-# Removing the alias removes the alias; renaming it renames the film.
+# Removing the alias fails, and the name is gone; renaming it renames the film.
 cp "$film" "$MNT/inbox/u.mp4"
 published "$MNT/u.mp4" # waits for the publishing: what is removed before it was never published
 exists "$MNT/inbox/u.mp4"
-rm "$MNT/inbox/u.mp4"
+refute unlink "$MNT/inbox/u.mp4"
 absent "$MNT/inbox/u.mp4"
 same "$film" "$MNT/u.mp4"
 cp "$film" "$MNT/inbox/old.mp4"

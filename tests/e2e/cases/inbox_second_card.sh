@@ -42,12 +42,12 @@ two_cards() { # MOUNT_OF_THE_SECOND_CARD
     trash restore "$MNT/cancelled.mkv"
     same "$WORK/card1/0002.mkv" "$MNT/cancelled.mkv"
 
-    # Where the trash keeps nothing, it is published instead.
+    # Where the trash keeps nothing, rm refuses.
     mkdir -p "$MNT/inbox/scratch/below"
     trash policy "$MNT/scratch" off
     cp "$WORK/card1/0002.mkv" "$MNT/inbox/scratch/below/"
-    rm "$1/inbox/scratch/below/0002.mkv"
-    same "$WORK/card1/0002.mkv" "$1/scratch/below/0002.mkv"
+    refute rm "$1/inbox/scratch/below/0002.mkv"
+    same "$WORK/card1/0002.mkv" "$1/inbox/scratch/below/0002.mkv"
 }
 
 vs_mount

@@ -3,14 +3,17 @@
 #include "fs/mount/inbox/inbox.h"
 #include "meta/client/trash_read.h"
 #include "tests/support/names_rig.h"
+#include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
 #define ROOT  NS_INO_ROOT
 #define INBOX NS_INO_INBOX
+#define OWNER 1000 /* of the files that the rig makes */
 /* an AVI header that announces more bytes */
 #define HALF                                                                                       \
     "RIFF\x01\x01\x01\x01"                                                                         \
@@ -66,6 +69,34 @@ static void unlink_publishes_a_complete_file(void **state)
     assert_int_equal(names_rig_kind(r, INBOX, "0001.ts"), NAMES_STORED);
     remove_name(r, "0001.ts");
     names_rig_check(r, ROOT, "0001.ts", "may begin a recording");
+}
+
+/* unlink(2) by a program that is not known. */
+static int remove_as(struct names_rig *r, uint32_t uid, const char *name)
+{
+    return inbox_remove(r->fs, &(struct names_caller){ .uid = uid }, 0, INBOX, name, strlen(name));
+}
+
+static void a_removal_succeeds_only_if_the_file_is_not_published(void **state)
+{
+    struct names_rig *r = *state;
+
+    put(r, "0001.ts", "no trash");
+    assert_int_equal(remove_as(r, OWNER, "0001.ts"), -ENOENT);
+    names_rig_check(r, ROOT, "0001.ts", "no trash");
+    trash_on(r);
+    put(r, "0002.ts", "of another user");
+    assert_int_equal(remove_as(r, getuid() + OWNER + 1, "0002.ts"), -ENOENT);
+    names_rig_check(r, ROOT, "0002.ts", "of another user");
+    put(r, "a", "published");
+    assert_int_equal(remove_as(r, OWNER, "a"), -ENOENT);
+    names_rig_check(r, ROOT, "a", "published");
+    put(r, "0003.ts", "waits");
+    assert_int_equal(remove_as(r, OWNER, "0003.ts"), 0);
+    assert_int_equal(names_rig_kind(r, ROOT, "0003.ts"), NAMES_NONE);
+    assert_int_equal(trashed(r), 1);
+    put(r, "0003.ts", "needs the name");
+    names_rig_check(r, ROOT, "0003.ts", "waits");
 }
 
 static void an_unfinished_video_returns_from_the_trash_if_its_name_is_reused(void **state)
@@ -216,6 +247,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         NAMES_TEST(unlink_publishes_a_complete_file),
+        NAMES_TEST(a_removal_succeeds_only_if_the_file_is_not_published),
         NAMES_TEST(an_unfinished_video_returns_from_the_trash_if_its_name_is_reused),
         NAMES_TEST(an_unfinished_video_stays_in_the_trash_if_its_name_is_reused_late),
         NAMES_TEST(without_a_trash_an_unfinished_video_is_published_and_replaces_nothing),

@@ -1,0 +1,109 @@
+#!/usr/bin/env bash
+# What must not enter the library stays out: a removed file, a file of a two-way sync, and access to a private file.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
+. "$(dirname "$0")/../model_lib.sh"
+need_nobody
+
+as_nobody() { setpriv --reuid $NOBODY --regid $NOBODY --clear-groups -- "$@"; }
+waits_for() { # NAME WORDS
+    vs inbox ls --json --mount "$MNT" | jq -e --arg name "$1" --arg words "$2" \
+        '.files[] | select(.name == $name) | .reason | contains($words)'
+}
+# The file waits for an hour, because its container is longer.
+put_waiting() {
+    head -c 90000 "$(make_video mkv small)" >"$MNT/inbox/$1"
+    await "$PATIENCE_S" waits_for "$1" "looks unfinished"
+}
+chmod 755 "$WORK"
+vs_mount -o alias=3600
+chmod 777 "$MNT/inbox"
+
+# ---- a published file: no removal succeeds, and none costs the last copy ----
+
+echo first >"$MNT/inbox/a.txt"
+published "$MNT/a.txt"
+refute rm "$MNT/inbox/a.txt"
+refute rm -f "$MNT/inbox/a.txt"
+refute rsync -a --remove-source-files "$MNT/inbox/a.txt" "$MNT/"
+equal "the published file" "$(cat "$MNT/a.txt")" first
+
+# Programs that only need the name still get it.
+echo first >"$MNT/inbox/b.txt"
+published "$MNT/b.txt"
+echo second >"$WORK/b.txt"
+tar -C "$WORK" -c b.txt | tar -C "$MNT/inbox" -x
+await "$PATIENCE_S" exists "$MNT/b (2).txt"
+echo third >"$WORK/b.txt"
+mv "$WORK/b.txt" "$MNT/inbox/"
+await "$PATIENCE_S" exists "$MNT/b (3).txt"
+equal "the three files" "$(cat "$MNT/b.txt" "$MNT/b (2).txt" "$MNT/b (3).txt" | xargs)" "first second third"
+
+# ---- a waiting file: its owner's rm moves it to the trash for good ----
+
+put_waiting cut.mkv
+refute as_nobody rm -f "$MNT/inbox/cut.mkv"
+rm "$MNT/inbox/cut.mkv"
+cp "$(make_video mkv small)" "$MNT/inbox/cut.mkv"
+published "$MNT/cut.mkv"
+absent "$MNT/cut (2).mkv"
+
+mkdir -p "$MNT/inbox/wrong/M4ROOT/CLIP"
+exec {open}>"$MNT/inbox/wrong/M4ROOT/open.part" # The card waits while this is open.
+echo index >"$MNT/inbox/wrong/M4ROOT/MEDIAPRO.XML"
+echo clip >"$MNT/inbox/wrong/M4ROOT/CLIP/C0001.MP4"
+rm -r "$MNT/inbox/wrong/M4ROOT"/{CLIP,MEDIAPRO.XML}
+exec {open}>&-
+rm -r "$MNT/inbox/wrong"
+equal "files of the removed card" "$(find "$MNT/wrong" -type f)" ""
+trash restore "$MNT/wrong/M4ROOT/CLIP/C0001.MP4"
+equal "its clip" "$(cat "$MNT/wrong/M4ROOT/CLIP/C0001.MP4")" clip
+
+# ---- a two-way sync, with the system calls of Syncthing ----
+
+sync_in() {
+    echo "$1" >"$MNT/inbox/Phone/Camera/.syncthing.1.mp4.tmp"
+    mv "$MNT/inbox/Phone/Camera"/{.syncthing.1.mp4.tmp,1.mp4}
+}
+mkdir -p "$MNT/inbox/Phone"/{.stfolder,Camera,Empty}
+sync_in old
+sync_in new
+vs_remount -o alias=3600 # A start publishes what it can, and removes empty directories.
+equal "the synced folder" "$(cd "$MNT/inbox/Phone" && find . | sort | xargs)" ". ./.stfolder ./Camera ./Camera/1.mp4 ./Empty"
+waits_for Phone/Camera/1.mp4 Syncthing
+refute vs inbox publish Phone/Camera/1.mp4 --mount "$MNT"
+equal "files in the library" "$(find "$MNT/Phone" -type f)" ""
+absent "$MNT/Phone/.stfolder"
+
+# ---- a private folder ----
+
+mkdir -p "$MNT/Family" "$WORK/Family"
+mkdir -m 700 "$MNT/inbox/Family"
+echo secret >"$MNT/inbox/Family/secret.txt"
+await "$PATIENCE_S" waits_for Family/secret.txt "more private"
+vs inbox publish Family/secret.txt --mount "$MNT"
+refute as_nobody cat "$MNT/Family/secret.txt"
+rmdir "$MNT/inbox/Family"
+
+# cp -a and tar keep a folder private only while they fill it.
+for copy in cp tar; do
+    echo public >"$WORK/Family/$copy.txt"
+    if [ $copy = cp ]; then cp -a "$WORK/Family" "$MNT/inbox/"; else tar -C "$WORK" -c Family | tar -C "$MNT/inbox" -x; fi
+    await "$PATIENCE_S" exists "$MNT/Family/$copy.txt"
+    equal "after $copy" "$(as_nobody cat "$MNT/Family/$copy.txt")" public
+    rm "$WORK/Family/$copy.txt"
+    await "$PATIENCE_S" rmdir "$MNT/inbox/Family"
+done
+
+# The name of a dropped duplicate does not open the library's file.
+chmod 600 "$MNT/a.txt"
+echo first >"$MNT/inbox/a.txt"
+await "$PATIENCE_S" absent_in "$MNT/inbox" a.txt
+chmod 644 "$MNT/inbox/a.txt"
+setfacl -m u:$NOBODY:r "$MNT/inbox/a.txt"
+refute as_nobody cat "$MNT/a.txt"
+vs_umount
+
+# ---- the model test: a removal either fails, or leaves the file in the trash alone ----
+
+model_test --modes embedded --shorten 0 --steps 'inbox_copy:1 inbox_remove:1 inbox_remove:2 inbox_copy:2 inbox_remove:3 inbox_remove:4'
