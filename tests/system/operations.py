@@ -39,7 +39,7 @@ TABLE = [
     (files.inbox_copy, 'inbox', 8),
     (files.inbox_publish, 'inbox', 1),
     (files.file_away, 'inbox', 2),
-    (inbox.inbox_remove, 'inbox', 0),  # only by --steps
+    (inbox.inbox_remove, 'inbox', 0),
     (files.write_cut_video, 'safe', 2),
     (files.delete_original, 'safe', 4),
     (files.compare_original, 'safe', 1),

@@ -150,8 +150,7 @@ int inbox_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     return 0;
 }
 
-/* Finish an unlink with the result `r`. */
-static int unlinked(struct vsfs *fs, struct inbox_name at, int r)
+int inbox_unlinked(struct vsfs *fs, struct inbox_name at, int r)
 {
     if (r == 0)
         inbox_unexpect_name(fs, at);
@@ -164,9 +163,9 @@ static int unlinked(struct vsfs *fs, struct inbox_name at, int r)
     return 0;
 }
 
-int inbox_delete(struct vsfs *fs, struct inbox_name at)
+static int delete_name(struct vsfs *fs, struct inbox_name at)
 {
-    return unlinked(fs, at, names_unlink(fs, at.dir, at.text, at.len));
+    return inbox_unlinked(fs, at, names_unlink(fs, at.dir, at.text, at.len));
 }
 
 static int unlink_stored(struct vsfs *fs, uint64_t ino, struct inbox_name at)
@@ -181,7 +180,7 @@ static int unlink_stored(struct vsfs *fs, uint64_t ino, struct inbox_name at)
     pthread_mutex_unlock(&i->names);
     inode_put(fs->inodes, i);
     if (r <= 0)
-        return r < 0 ? r : inbox_delete(fs, at);
+        return r < 0 ? r : delete_name(fs, at);
     inbox_alias_drop(fs, at.dir, at.text, at.len);
     return 0;
 }
@@ -196,7 +195,7 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
         r = names_unlink(fs, parent, name, len);
         if (r == 0)
             inbox_waiting_name_gone(fs->inbox, at);
-        return unlinked(fs, at, r);
+        return inbox_unlinked(fs, at, r);
     }
     r = names_find(fs, parent, name, len, &found);
     if (r < 0)
@@ -204,7 +203,7 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
     names_found_close(fs, &found);
     if (found.kind == NAMES_STORED)
         return unlink_stored(fs, found.attr.ino, at);
-    return found.kind == NAMES_NONE ? unlinked(fs, at, -ENOENT) : inbox_delete(fs, at);
+    return found.kind == NAMES_NONE ? inbox_unlinked(fs, at, -ENOENT) : delete_name(fs, at);
 }
 
 /* ---- unlink(2) ---- */
@@ -274,7 +273,7 @@ int inbox_remove(struct vsfs *fs, const struct names_caller *who, pid_t pid, uin
         r = names_unlink(fs, parent, name, len);
     if (r == -ENOENT)
         return refuse_published(fs, at, intent);
-    return r < 0 ? r : unlinked(fs, at, 0);
+    return r < 0 ? r : inbox_unlinked(fs, at, 0);
 }
 
 int inbox_rmdir(struct vsfs *fs, uint64_t parent, const char *name, size_t len)

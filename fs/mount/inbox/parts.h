@@ -48,8 +48,8 @@ struct inbox_name inbox_name_numbered(struct inbox_name at, unsigned number);
 bool inbox_name_stays(struct inbox_name at);
 /* Make a RENAME entry that replaces nothing, without any rule of the inbox. (waits) */
 int inbox_rename_stored(struct vsfs *fs, struct inbox_name at, struct inbox_name to);
-/* Like inbox_unlink(), but a stored file is deleted. (waits) */
-int inbox_delete(struct vsfs *fs, struct inbox_name at);
+/* Finish an unlink with the result `r`, and return the final one. (waits) */
+int inbox_unlinked(struct vsfs *fs, struct inbox_name at, int r);
 
 /* ---- functions of fs/mount/inbox/inbox.c ---- */
 /* close() of this file has stored it. From now on a lookup at its place in the tree waits until it

@@ -201,11 +201,24 @@ static void count_publishing(struct inbox *b, int change)
     b->publishing_count += change;
 }
 
+static int narrow_mode(struct vsfs *fs, const struct inbox_settle *s, uint32_t mode)
+{
+    const struct ns_entry e = {
+        .kind = NS_E_SETATTR, .ino = s->ino, .set = NS_SET_MODE, .attr = { .mode = mode }
+    };
+    char path[INBOX_PATH_MAX];
+
+    inbox_path(fs->inbox, s->at, path);
+    vs_info("inbox: %s: its folder is more private than that of the library -> it gets mode %o",
+            path, mode & ALLPERMS);
+    return vsfs_change(fs, &e, NULL);
+}
+
 /* Find the route of the file, and keep it as private as it is. 1: it waits instead. */
 static int publish_route(struct vsfs *fs, const struct inbox_settle *s, enum publish_mode mode,
                          struct inbox_route *ret)
 {
-    struct ns_entry change = { .kind = NS_E_SETATTR, .ino = s->ino, .set = NS_SET_MODE };
+    uint32_t mode_in_library;
     struct ns_attr file;
     int r;
 
@@ -216,11 +229,11 @@ static int publish_route(struct vsfs *fs, const struct inbox_settle *s, enum pub
         r = inbox_stat(fs, s->at, &file);
         if (r < 0 || file.ino != s->ino)
             return r < 0 ? r : -ENOENT;
-        change.attr.mode = inbox_private_mode(ret, &file);
-        if (change.attr.mode == file.mode)
+        mode_in_library = inbox_private_mode(ret, &file);
+        if (mode_in_library == file.mode)
             return 0;
         if (mode != PUBLISH_OR_WAIT || !inbox_private_is_busy(fs->inbox, ret))
-            return vsfs_change(fs, &change, NULL);
+            return narrow_mode(fs, s, mode_in_library);
         r = inbox_private_wait(fs, ret);
         if (r != 0)
             return r;

@@ -32,6 +32,9 @@ bool inbox_private_waits(struct inbox *b, uint64_t dir);
 /* ---- functions of fs/mount/inbox/twin_index.c ---- */
 /* Like inbox_stat() in the library. If only a twin exists, *at becomes its name. (waits) */
 int inbox_stat_folded(struct vsfs *fs, struct inbox_name *at, struct ns_attr *ret);
+/* 0: the library has no twin of this name, or of a number that PUBLISH would try for it. This takes
+ * one request. (waits) */
+int inbox_index_may_have_twin(struct vsfs *fs, struct inbox_name at);
 /* A rename may have made this name. */
 void inbox_index_note(struct inbox *b, struct inbox_name at);
 /* The caller holds b->lock, or is the only thread. */

@@ -13,6 +13,8 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+#define LOCK_KEY_BYTES 64 /* A number may shorten a long name. */
+
 /* ---- directories ---- */
 
 static void name_store(struct inbox_name from, char *name, size_t *len)
@@ -90,13 +92,15 @@ int inbox_respell_new_dir(struct vsfs *fs, uint64_t parent, char *name, size_t *
 
 pthread_mutex_t *inbox_twin_lock(struct inbox *b, struct inbox_name at)
 {
-    const struct inbox_key key = inbox_key(0, at.text, at.len);
+    const struct inbox_key key = inbox_key(0, at.text, file_stem_bytes(at.text, at.len));
     size_t len = 0;
     unsigned hash;
 
-    /* "a.mp4" may become "a (2).mp4", so the number and all that follows it must not count. */
-    while (len < key.len && len < NS_NAME_BYTES_MAX / 4 && strchr(" .", key.text[len]) == NULL)
+    /* "a.mp4" may become "a (2).mp4", so only the stem before any parenthesis counts. */
+    while (len < key.len && len < LOCK_KEY_BYTES && key.text[len] != '(')
         len++;
+    while (len > 0 && key.text[len - 1] == ' ')
+        len--;
     HASH_VALUE(key.text, len, hash);
     return &b->twin_locks[hash % INBOX_TWIN_LOCKS];
 }
@@ -134,8 +138,10 @@ int inbox_twin_avoid(struct vsfs *fs, struct inbox_name at, uint64_t target, uin
                      struct inbox_name *ret)
 {
     const struct inbox_name place = inbox_name(target, at.text, at.len);
-    int r = numbers_meet_twin(fs, place, taken != NS_TAKEN_KEEP_BOTH);
+    int r = inbox_index_may_have_twin(fs, place);
 
+    if (r == 1)
+        r = numbers_meet_twin(fs, place, taken != NS_TAKEN_KEEP_BOTH);
     if (r <= 0)
         return r;
     VS_ASSERT(target != 0);

@@ -7,6 +7,7 @@
  * forgets a name, so a match is confirmed by a lookup. Failure: the search returns the error. */
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/parts.h"
+#include "meta/model/name.h"
 #include <errno.h>
 #include <stdlib.h>
 
@@ -179,20 +180,17 @@ static struct inbox_name index_candidate(const struct inbox_index *x, struct inb
     return s != NULL ? inbox_name(at.dir, s->text, s->len) : (struct inbox_name){ 0 };
 }
 
-/* Read the new entries of the directory, and then get index_candidate(). */
-static int index_search(struct vsfs *fs, struct inbox_name at, unsigned skip,
-                        struct inbox_name *ret)
+/* Read the new entries of the directory. The caller holds b->lock, which is released meanwhile. */
+static int index_update(struct vsfs *fs, uint64_t dir, const struct inbox_index **ret)
 {
     VS_AUTO_FREE struct ns_dirent *entries = malloc(PAGE_NAMES * sizeof(*entries));
     struct inbox *b = fs->inbox;
-    struct inbox_index *x;
-    int r = entries != NULL ? 0 : -ENOMEM;
+    struct inbox_index *x = entries != NULL ? index_get(b, dir) : NULL;
+    int r = 0;
 
-    VS_LOCK_SCOPE(&b->lock);
-    x = index_get(b, at.dir);
     while (r == 0 && x != NULL) {
         struct meta_req page = { .op = META_READDIR,
-                                 .ino = at.dir,
+                                 .ino = dir,
                                  .cookie = x->cookie,
                                  .dirents = entries,
                                  .dirents_max = PAGE_NAMES };
@@ -200,18 +198,50 @@ static int index_search(struct vsfs *fs, struct inbox_name at, unsigned skip,
         pthread_mutex_unlock(&b->lock);
         r = meta_call(fs->meta, &page);
         pthread_mutex_lock(&b->lock);
-        /* On a slow link, an index that expired during its first reading would never be complete.
-         */
-        x = index_find(b, at.dir);
+        x = index_find(b,
+                       dir); /* even if it has expired: on a slow link it would never be complete */
         if (x == NULL)
-            x = index_get(b, at.dir);
+            x = index_get(b, dir);
         else if (r == 0)
             r = index_add_page(x, &page);
     }
     if (r < 0 || x == NULL)
         return r < 0 ? r : -ENOMEM;
-    *ret = index_candidate(x, at, skip);
+    *ret = x;
     return 0;
+}
+
+static int index_search(struct vsfs *fs, struct inbox_name at, unsigned skip,
+                        struct inbox_name *ret)
+{
+    const struct inbox_index *x;
+    int r;
+
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    r = index_update(fs, at.dir, &x);
+    if (r == 0)
+        *ret = index_candidate(x, at, skip);
+    return r;
+}
+
+int inbox_index_may_have_twin(struct vsfs *fs, struct inbox_name at)
+{
+    const struct inbox_index *x;
+    int r;
+
+    if (at.dir == 0)
+        return 0;
+    VS_LOCK_SCOPE(&fs->inbox->lock);
+    r = index_update(fs, at.dir, &x);
+    for (unsigned n = 1; r == 0 && n <= NS_NAME_NUMBER_MAX; n++) {
+        const struct inbox_name wanted = inbox_name_numbered(at, n);
+        const struct inbox_name first = index_candidate(x, wanted, 0);
+
+        if (first.dir == 0)
+            break;
+        r = !inbox_name_equal(&first, &wanted) || index_candidate(x, wanted, 1).dir != 0;
+    }
+    return r == -ENOENT ? 0 : r; /* PUBLISH makes a removed directory again. */
 }
 
 int inbox_stat_folded(struct vsfs *fs, struct inbox_name *at, struct ns_attr *ret)
@@ -219,7 +249,7 @@ int inbox_stat_folded(struct vsfs *fs, struct inbox_name *at, struct ns_attr *re
     int r = inbox_stat(fs, *at, ret);
 
     for (unsigned skip = 0; r == -ENOENT && at->dir != 0; skip++) {
-        struct inbox_name other;
+        struct inbox_name other = { 0 };
 
         r = index_search(fs, *at, skip, &other);
         if (r < 0 || other.dir == 0)

@@ -201,6 +201,8 @@ static void cancel_deletes_a_waiting_file(void **state)
     assert_int_equal(inbox_cancel(r->fs, "a.avi"), 0);
     assert_int_equal(names_rig_kind(r, ROOT, "a.avi"), NAMES_NONE);
     assert_int_equal(names_rig_kind(r, INBOX, "a.avi"), NAMES_NONE);
+    put(r, "b", "published");
+    assert_int_equal(inbox_cancel(r->fs, "b"), -ENOENT);
 }
 
 static void a_track_that_nobody_deletes_is_published(void **state)
