@@ -10,6 +10,6 @@ done
 make_bytes "$WORK/film" $((2 * MIB))
 make_bytes "$WORK/other" $((3 * MIB))
 sed 's|:/var/lib/vstack|:/mnt/data|; s|nosuid|&,web=127.0.0.1:8080|' "$ROOT/mount-examples/autofs" >"$WORK/autofs"
-sed 's|192.168.1.0/24|127.0.0.1|' "$ROOT/mount-examples/exports" >"$WORK/exports"
+sed 's|192.0.2.1|127.0.0.1|' "$ROOT/mount-examples/exports" >"$WORK/exports"
 grep -q '^/mnt/videos .*127.0.0.1(' "$WORK/exports" || fail "the example has another network now"
 machine_run nfs_machine.sh

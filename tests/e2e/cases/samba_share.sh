@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# mount-examples/smb.conf: a guest plays a film and cannot change it, a member copies, renames and deletes, and nobody finds an
-# empty library while the store is not mounted. In a network of its own.
+# mount-examples/smb.conf: only members connect, and they copy, rename and delete. Once it is opened, a guest plays a film and
+# cannot change it. Nobody finds an empty library while the store is not mounted. In a network of its own.
 if [ -z "${VS_OWN_NETWORK:-}" ] && [ "$(id -u)" -eq 0 ]; then
     VS_OWN_NETWORK=1 exec unshare --net bash "$0" "$@"
 fi
@@ -31,11 +31,14 @@ chmod 755 "$CASE_DIR" "$WORK"
     echo "map to guest = bad user" # as in Debian's smb.conf
     for dir in private\ dir ncalrpc\ dir {lock,state,cache,pid}\ directory; do echo "$dir = $WORK/samba"; done
     sed "s|/mnt/videos|$MNT|; s|@media|root @daemon|; s|= media|= root|" "$ROOT/mount-examples/smb.conf"
+    # The first share again, opened as its comment says.
+    sed "/^\[inbox]/,\$d; s|^\[videos]|[opened]|; s|guest ok = no|guest ok = yes|; /valid users =/d; s|/mnt/videos|$MNT|; s|@media|root|" \
+        "$ROOT/mount-examples/smb.conf"
     printf '[everything]\npath = %s\nread only = no\nadmin users = root\n' "$MNT"
 } >"$WORK/smb.conf"
 testparm -s "$WORK/smb.conf" >"$WORK/parsed" 2>"$WORK/said" || fail "testparm: $(cat "$WORK/said")"
 refute grep -i 'unknown\|error' "$WORK/said"
-for user in root daemon; do printf 'secret\nsecret\n' | smbpasswd -c "$WORK/smb.conf" -s -a $user >"$WORK/said"; done
+for user in root daemon bin; do printf 'secret\nsecret\n' | smbpasswd -c "$WORK/smb.conf" -s -a $user >"$WORK/said"; done
 smbd -F -s "$WORK/smb.conf" -l "$WORK/samba" </dev/null >"$WORK/smbd.log" 2>&1 &
 server=$!
 
@@ -46,12 +49,18 @@ is_open_in_smbd() { { find /proc/[0-9]*/fd -lname "$MNT/film.mkv" || :; } | find
 listens() { (: </dev/tcp/127.0.0.1/445) }
 
 await "$PATIENCE_S" listens
-refute smb videos guest% ls
+refute smb videos daemon%secret ls
 film=$(make_video mkv small)
 set_clock 0
 mount_with_clock
 cp "$film" "$MNT/film.mkv"
-smb videos guest% "get film.mkv got.mkv" || fail "a guest gets no film: $(cat "$WORK/said")"
+for stranger in % guest% bin%secret; do
+    refute smb videos $stranger "get film.mkv got.mkv"
+    finds 'tree connect failed: NT_STATUS_ACCESS_DENIED' <"$WORK/said"
+done
+smb videos daemon%secret "get film.mkv got.mkv" || fail "a member gets no film: $(cat "$WORK/said")"
+rm "$WORK/got.mkv"
+smb opened guest% "get film.mkv got.mkv" || fail "a guest gets no film: $(cat "$WORK/said")"
 same "$film" "$WORK/got.mkv"
 # The session and its open file survive a restart and a crash of the worker.
 {
@@ -60,9 +69,9 @@ same "$film" "$WORK/got.mkv"
     vs restart "$MNT" >&2
     if printf '6.9\n%s\n' "$(uname -r)" | sort -C -V; then kill -KILL "$(vs_worker_pid)"; fi
     echo "get film.mkv $WORK/again.mkv"
-} | timeout "$PATIENCE_S" smbclient -s "$WORK/smb.conf" //127.0.0.1/videos -U guest% >"$WORK/said"
+} | timeout "$PATIENCE_S" smbclient -s "$WORK/smb.conf" //127.0.0.1/opened -U guest% >"$WORK/said"
 same "$film" "$WORK/again.mkv"
-smb videos guest% "del film.mkv" || :
+smb opened guest% "del film.mkv" || :
 exists "$MNT/film.mkv"
 refute smb inbox guest% ls
 smb inbox root%secret "put got.mkv new.mkv" || fail "a member cannot copy in: $(cat "$WORK/said")"
@@ -91,7 +100,7 @@ await "$PATIENCE_S" same "$film" "$MNT/mac.mkv"
 smb inbox root%secret "put got.mkv tagged.mkv; put finder-info tagged.mkv:AFP_AfpInfo; put metadata tagged.mkv:tags" ||
     fail "a Mac cannot write its streams: $(cat "$WORK/said")"
 await "$PATIENCE_S" same "$film" "$MNT/tagged.mkv"
-smb videos guest% "get tagged.mkv:AFP_AfpInfo got-info; get tagged.mkv:tags got-tags" || fail "streams: $(cat "$WORK/said")"
+smb opened guest% "get tagged.mkv:AFP_AfpInfo got-info; get tagged.mkv:tags got-tags" || fail "streams: $(cat "$WORK/said")"
 same "$WORK/finder-info" "$WORK/got-info"
 same "$WORK/metadata" "$WORK/got-tags"
 equal "files of the tagged video" "$(find "$MNT" -name '*tagged*')" "$MNT/tagged.mkv"
@@ -99,7 +108,7 @@ equal "numbered files" "$(find "$MNT" -maxdepth 1 -name '*(*')" ""
 
 # A name that Windows forbids is not mangled.
 mkdir "$MNT/Film: Sequel?"
-smb videos guest% 'ls Film*'
+smb opened guest% 'ls Film*'
 finds 'Film.* Sequel' <"$WORK/said" || fail "a name with a colon is listed as: $(cat "$WORK/said")"
 
 # A client for which smbd acts as root deletes a video, and cannot remove it from the trash.
@@ -120,14 +129,14 @@ set_clock 2
 version=$(snapshot_name 2)
 echo broken >"$MNT/film.mkv"
 rm -r "$MNT/show"
-smb videos guest% "allinfo film.mkv"
+smb opened guest% "allinfo film.mkv"
 finds "^$version" <"$WORK/said" || fail "no previous version is offered: $(cat "$WORK/said")"
-smb videos guest% "get $version/film.mkv old.mkv" || fail "a guest gets no previous version: $(cat "$WORK/said")"
+smb opened guest% "get $version/film.mkv old.mkv" || fail "a guest gets no previous version: $(cat "$WORK/said")"
 same "$film" "$WORK/old.mkv"
-smb videos guest% "ls $version/show/*"
+smb opened guest% "ls $version/show/*"
 finds '^ *one ' <"$WORK/said" || fail "the deleted folder is not listed: $(cat "$WORK/said")"
 mkdir "$MNT/show" # Samba 4.17 opens no file whose directory is gone (its bug 15544).
-smb videos guest% "get $version/show/one one"
+smb opened guest% "get $version/show/one one"
 equal "a deleted file" "$(cat "$WORK/one")" episode
-refute smb videos guest% "get $version/show/private private"
+refute smb opened guest% "get $version/show/private private"
 finds ACCESS_DENIED <"$WORK/said"
