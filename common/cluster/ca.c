@@ -122,7 +122,9 @@ int cluster_ca_sign(const char *dir, const char *name, const char *request, cons
 
 int cluster_ca_make(const char *dir, int64_t now_s, char why[VS_WHY_BYTES])
 {
-    const struct x509_grant grant = { .begins_s = now_s - CLOCKS_S, .ends_s = now_s + CA_VALID_S };
+    /* Valid from 1970: unlike those of the members, it is not renewed for a clock that is behind.
+     */
+    const struct x509_grant grant = { .begins_s = 0, .ends_s = now_s + CA_VALID_S };
     VS_AUTO_FREE char *request = NULL;
     struct ca ca = { NULL, NULL };
     int r;
@@ -227,6 +229,12 @@ int cluster_ca_text(const char *dir, const char *name, char **ret)
                : text_file_load(path, X509_PEM_BYTES_MAX, ret, &len);
 }
 
+/* One that begins in the future was signed while the clock was ahead. */
+static bool needs_renewal(const struct http_member *m, int64_t now_s)
+{
+    return http_member_is_due(m, now_s) || m->begins_s > now_s + REVOKE_AHEAD_S + 1;
+}
+
 /* Sign the certificate of a folder anew if it is due. A folder that is damaged stays as it is, and
  * so does each if the key of the CA is kept elsewhere. */
 static int folder_renew(const char *dir, const char *folder, const struct http_member *m,
@@ -238,7 +246,7 @@ static int folder_renew(const char *dir, const char *folder, const struct http_m
     int r;
 
     if (!has_file(dir, "ca.key") || cluster_ca_text(folder, "own.crt", &former) < 0 ||
-        http_member_read(former, &now) < 0 || !http_member_is_due(&now, now_s) ||
+        http_member_read(former, &now) < 0 || !needs_renewal(&now, now_s) ||
         cluster_ca_text(folder, "own.key", &key) < 0 || x509_request(key, &request) < 0) {
         x509_key_free(key);
         return 0;
