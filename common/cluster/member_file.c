@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/http/identity.h"
 #include "common/os/text_file.h"
 #include <stdio.h>
 #include <string.h>
@@ -61,8 +62,20 @@ static int file_path(const char *dir, char **ret)
     return -ENOMEM;
 }
 
+static bool has_other_protocol(const struct member_set *s)
+{
+    for (unsigned i = 0; i < s->count; i++) {
+        const char *url = s->member[i].url;
+
+        if (url[0] != '\0' && http_origin_is_tls(url) != (http_identity() != NULL))
+            return true;
+    }
+    return false;
+}
+
 int member_file_load(const char *dir, struct member_set *ret)
 {
+    struct member_set s;
     VS_AUTO_FREE char *path = NULL, *text = NULL;
     struct vs_json *j = NULL;
     size_t len;
@@ -72,9 +85,14 @@ int member_file_load(const char *dir, struct member_set *ret)
         r = text_file_load(path, MEMBER_SET_BYTES_MAX, &text, &len);
     if (r < 0)
         return r == -EMSGSIZE ? -VS_ECORRUPT : r;
-    r = vs_json_parse(text, len, &j) < 0 ? -VS_ECORRUPT : member_set_from_json(j, ret);
+    r = vs_json_parse(text, len, &j) < 0 ? -VS_ECORRUPT : member_set_from_json(j, &s);
     vs_json_free(j);
-    return r == -ENOENT ? -VS_ECORRUPT : r;
+    if (r < 0)
+        return r == -ENOENT ? -VS_ECORRUPT : r;
+    if (has_other_protocol(&s)) /* It is from before the cluster was switched to or from TLS. */
+        return -ENOENT;
+    *ret = s;
+    return 0;
 }
 
 int member_file_save(const char *dir, const struct member_set *s)

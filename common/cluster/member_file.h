@@ -22,7 +22,8 @@ void member_set_to_json(const struct member_set *s, struct vs_json *j);
  * invalid. */
 int member_set_from_json(const struct vs_json *j, struct member_set *ret);
 
-/* Load `dir`/metas.json. -ENOENT: there is none; -VS_ECORRUPT: it is invalid; I/O errors. */
+/* Load `dir`/metas.json. -ENOENT: there is none, or its addresses are not for the protocol of this
+ * process (common/http/identity.h); -VS_ECORRUPT: it is invalid; I/O errors. */
 int member_file_load(const char *dir, struct member_set *ret);
 /* Replace `dir`/metas.json; the new content is durable when this returns 0. */
 int member_file_save(const char *dir, const struct member_set *s);
