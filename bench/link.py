@@ -212,7 +212,7 @@ class Cluster:
 
     def create(self, videos: dict[str, str], size_mib: int, tls: bool) -> None:
         """Starts the daemons and stores the files, without the link."""
-        run(PROGRAM, "up", "--dir", self.directory, *(["--tls"] if tls else []), self.mountpoint)
+        run(PROGRAM, "up", "--dir", self.directory, "--tls" if tls else "--trust-local-users", self.mountpoint)
         paths = {path: video for extension, video in videos.items() for path in self.copies(extension)}
         paths[self.mountpoint + "/first.mp4"] = videos["mp4"]
         for path, video in paths.items():

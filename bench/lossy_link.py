@@ -63,7 +63,7 @@ class LossyLink(Link):
 def measure(directory: str) -> None:
     link = LossyLink()
     cluster = Cluster(directory, link)
-    run(PROGRAM, "up", "--dir", cluster.directory, cluster.mountpoint)
+    run(PROGRAM, "up", "--trust-local-users", "--dir", cluster.directory, cluster.mountpoint)
     run(PROGRAM, "bench", cluster.mountpoint, *PLAY, "--keep")
     videos = glob.glob(cluster.mountpoint + "/vstack-bench-*/*")
     run(PROGRAM, "umount", cluster.mountpoint)

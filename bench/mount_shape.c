@@ -115,7 +115,9 @@ void mount_shape_mount(struct mount_shape *s, unsigned mounts)
     while (s->mounts < mounts) {
         const char *mnt = s->mnt[s->mounts];
         const char *alone[] = { "vstackfs", "--data", s->dir, mnt, NULL };
-        const char *shared[] = { "vstackfs", "up", "--dir", s->dir, mnt, NULL };
+        const char *shared[] = {
+            "vstackfs", "up", "--trust-local-users", "--dir", s->dir, mnt, NULL
+        };
 
         run_well(s->is_cluster ? shared : alone);
         s->mounts++;

@@ -37,7 +37,7 @@ class Cluster:
         self.start_nodes()
 
     def start_nodes(self):
-        run("up", "--dir", self.folder, "--allow-faults", "--repair-after", "100000")
+        run("up", "--trust-local-users", "--dir", self.folder, "--allow-faults", "--repair-after", "100000")
 
     def start(self, policy="smart"):
         run("--cluster", self.folder + "/cluster.json", *self.options, "-o", "read-policy=" + policy, self.mount)

@@ -1,4 +1,5 @@
-# Prometheus watches a cluster from `vstackfs setup`, whose daemons accept only members with a certificate.
+# Prometheus watches a cluster from `vstackfs setup`, whose daemons accept only members with a certificate. For one
+# from `vstackfs up --dir DIR`, the files are DIR/tls and DIR/cluster.json.
 #
 # 1. On a storage machine, as root, give Prometheus a certificate. A viewer can read the library, but change nothing. The
 #    certificate is valid for 90 days, so put these commands into a script in /etc/cron.monthly as well.

@@ -1,6 +1,6 @@
 # Prometheus watches V-Stack: a mount with a web page (--web 127.0.0.1:8080, or `vstackfs web`), nodes and replicas of the
 # metadata. The addresses of a cluster are in its cluster.json. For a cluster with certificates, such as one from
-# `vstackfs setup`, use prometheus-tls.yml.
+# `vstackfs setup` or `vstackfs up`, use prometheus-tls.yml.
 global:
   scrape_interval: 15s
 

@@ -36,8 +36,8 @@ embedded_mount() {
 embedded_umount() { "$VSTACKFS" umount "$MNT"; }
 
 # A node begins its first scrub as soon as it has data, and the next one 14 days later.
-cluster_start() { # [OPTION]...
-    "$VSTACKFS" up --dir "$DIR/data" "$@" "$MNT"
+cluster_start() { # [OPTION]...; without any, it has no TLS
+    "$VSTACKFS" up --dir "$DIR/data" "${@:---trust-local-users}" "$MNT"
     head -c 1M /dev/urandom >"$MNT/first.bin"
     "$VSTACKFS" scrub --mount "$MNT" --wait
     cluster_umount

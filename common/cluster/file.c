@@ -57,7 +57,7 @@ static int check_expiry(const char *dir, char *why)
     return -EKEYEXPIRED;
 }
 
-int cluster_file_load(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES])
+int cluster_file_read(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *text = NULL;
     char what[VS_WHY_BYTES];
@@ -73,9 +73,17 @@ int cluster_file_load(const char *path, struct cluster_json *ret, char why[VS_WH
     r = cluster_json_parse(ret, text, len, what);
     if (r < 0)
         vs_why_printf(why, "%.200s: %.280s", path, what);
-    else if (ret->tls[0] != '\0')
-        r = http_identity_load(ret->tls, NULL, why);
-    return r == 0 && ret->tls[0] != '\0' ? check_expiry(ret->tls, why) : r;
+    return r;
+}
+
+int cluster_file_load(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES])
+{
+    int r = cluster_file_read(path, ret, why);
+
+    if (r < 0 || ret->tls[0] == '\0')
+        return r;
+    r = http_identity_load(ret->tls, NULL, why);
+    return r == 0 ? check_expiry(ret->tls, why) : r;
 }
 
 int cluster_file_save(const char *path, const struct cluster_json *c, char why[VS_WHY_BYTES])

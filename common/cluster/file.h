@@ -11,6 +11,9 @@
 #include "common/base/json.h"
 #include "common/cluster/json.h"
 
+/* Read the file alone. -ENOENT: there is none; the errors of cluster_json_parse(); I/O errors. */
+int cluster_file_read(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES]);
+
 /* Load the file, and the identity of this process if the cluster has certificates. -ENOENT: there
  * is none; the errors of cluster_json_parse() and http_identity_load(); I/O errors. -EKEYEXPIRED:
  * all is loaded, but the certificate has expired, so no member will respond. */

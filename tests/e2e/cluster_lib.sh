@@ -4,6 +4,7 @@
 #   . "$(dirname "$0")/../cluster_lib.sh"
 #   cl_up [ARGUMENT...]          starts or restarts the cluster of $DATA, mounted on $MNT
 #   cl_daemons [ARGUMENT...]     the same without a mount
+#   plain_http REASON            these two start it without TLS; otherwise curl has the owner's certificate
 #   cl_mount DIR [ARGUMENT...]   one more mount of it; what that keeps is in DIR.data
 #   cl_mount_pid DIR             its supervisor
 #   cl_down                      ends it; fails when a process of it is left
@@ -28,6 +29,27 @@ for program in "$VSTACK_NODE" "$VSTACK_META"; do
 done
 # From the first question to the error, where no majority answers; a question has 10 s.
 DOWN_S=$((15 * ${LIMIT_FACTOR:-1}))
+
+UP_OPTIONS=()
+
+# Only for cases that start daemons by hand or speak HTTP without curl; all others run with TLS, as users do.
+plain_http() {
+    [ -n "${1:-}" ] || fail "plain_http needs a reason"
+    UP_OPTIONS=(--trust-local-users)
+}
+
+# A URL from cluster.json gets the certificate of the cluster's owner, and the host name that every member has.
+curl() {
+    local word words=() options=() owner=$DATA/tls/client-local
+    for word in "$@"; do
+        if [[ $word =~ ^https://127\.0\.0\.1:[0-9]+ ]] && grep -qsF "\"${BASH_REMATCH[0]}\"" "$DATA/cluster.json"; then
+            word=${word/127.0.0.1/member.vstack}
+            options=(--cacert "$owner/ca.crt" --cert "$owner/own.crt" --key "$owner/own.key" --noproxy '*' --connect-to ::127.0.0.1:)
+        fi
+        words+=("$word")
+    done
+    command curl "${options[@]}" "${words[@]}"
+}
 
 node_pid() {
     jq -er ".nodes[] | select(.id == \"$1\") | .pid" "$DATA/cluster.json"
@@ -56,14 +78,14 @@ at_exit() {
 }
 
 cl_up() {
-    timeout $((2 * PATIENCE_S)) "$VSTACKFS" up --dir "$DATA" "$@" "$MNT" \
+    timeout $((2 * PATIENCE_S)) "$VSTACKFS" up --dir "$DATA" "${UP_OPTIONS[@]}" "$@" "$MNT" \
         >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err" </dev/null ||
         fail "vstackfs up --dir $DATA $* $MNT: exit code $?: $(tail -n 3 "$CASE_DIR/vstackfs.err")"
     is_mounted || fail "vstackfs up returned 0, and $MNT is not mounted"
 }
 
 cl_daemons() {
-    timeout $((2 * PATIENCE_S)) "$VSTACKFS" up --dir "$DATA" "$@" \
+    timeout $((2 * PATIENCE_S)) "$VSTACKFS" up --dir "$DATA" "${UP_OPTIONS[@]}" "$@" \
         >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err" </dev/null ||
         fail "vstackfs up --dir $DATA $*: exit code $?: $(tail -n 3 "$CASE_DIR/vstackfs.err")"
 }

@@ -29,6 +29,7 @@ OUT=$(realpath "$(dirname "$0")")/$2
 . "$(dirname "$0")/../e2e/cluster_lib.sh"
 . "$(dirname "$0")/../e2e/s3_lib.sh"
 . "$(dirname "$0")/../e2e/trash_lib.sh"
+plain_http "a sample must hold no private key, and no certificate that expires"
 no_trash "the samples contain freed space; make_trash turns the trash on"
 need_root "the tree has files of other owners"
 ENCRYPTED_KEY='correct horse battery' # released_stores.sh has it, too

@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import signal
+import ssl
 import struct
 import subprocess
 import time
@@ -407,7 +408,11 @@ class Cluster(Machine):
     def has_newest_format(self):
         """New replicas begin with format 1 (docs/operations/UPGRADING.md)."""
         with contextlib.suppress(OSError):
-            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health')) for meta in self.members()['metas']]
+            members = self.members()
+            owner = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            owner.load_cert_chain(members['tls'] + '/own.crt', members['tls'] + '/own.key')
+            owner.check_hostname, owner.verify_mode = False, ssl.CERT_NONE  # Its certificates follow the shifted clock.
+            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health', context=owner)) for meta in members['metas']]
             return all(health['format'] == health['max_format'] for health in healths)
 
     def stop(self):

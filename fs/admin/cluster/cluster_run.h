@@ -47,7 +47,7 @@ struct cluster_run {
     unsigned count;
 };
 
-/* The size of a new cluster. */
+/* What `vstackfs up` asks for. The size applies only to a new cluster. */
 struct cluster_run_new {
     unsigned metas; /* number of metadata replicas: 0, 1, 3 or 5 */
     unsigned nodes; /* number of storage nodes, 1 .. CLUSTER_NODES_MAX */
@@ -55,7 +55,8 @@ struct cluster_run_new {
 };
 
 /* Lock DIR and read its cluster.json. If there is none, make a cluster of the size `fresh`, or
- * return -ENOENT if `fresh` is NULL. */
+ * return -ENOENT if `fresh` is NULL. A cluster of which nothing runs is switched to TLS or to plain
+ * HTTP, as `fresh` says. */
 int cluster_run_open(struct cluster_run *c, const char *dir, const struct cluster_run_new *fresh,
                      char why[VS_WHY_BYTES]);
 void cluster_run_close(struct cluster_run *c); /* Accepts a zeroed struct, and a second call. */

@@ -57,8 +57,12 @@ int cluster_tls_make(struct cluster_run *c, char why[VS_WHY_BYTES])
     snprintf(folder, sizeof(folder), "%s/tls", c->dir);
     r = cluster_ca_make(folder, now_s(), why);
     /* The first replica makes it possible to renew certificates, so that of others are short. */
-    if (r == 0 && c->file.metas_count > 0) {
-        snprintf(name, sizeof(name), "meta/%s", c->file.metas[0].id);
+    for (unsigned i = 0; r == 0 && i < c->file.metas_count; i++) {
+        snprintf(name, sizeof(name), "meta/%s", c->file.metas[i].id);
+        r = cluster_tls_member(c, name, folder, why);
+    }
+    for (unsigned i = 0; r == 0 && i < c->file.nodes_count; i++) {
+        snprintf(name, sizeof(name), "node/%s", c->file.nodes[i].id);
         r = cluster_tls_member(c, name, folder, why);
     }
     if (r == 0)
@@ -98,7 +102,7 @@ static int open_cluster(const struct cli_args *a, struct cluster_json *file,
 
     if (r == 0 && (file->tls[0] == '\0' || file->metas_count == 0))
         r = cli_fail("this cluster has no certificates, or no metadata replicas to sign them; "
-                     "create a new one: vstackfs up --tls --dir DIR");
+                     "create a new one: vstackfs up --dir DIR");
     if (r != 0)
         return r;
     /* The folders of members are beside ca.key, unless they were copied elsewhere. */

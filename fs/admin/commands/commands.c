@@ -371,7 +371,8 @@ const struct cli_command cli_commands[] = {
       "vstackfs agent", .is_strict = true },
     { "up", "[MOUNTPOINT]", cli_up,
       "--dir --metas --nodes --replace-meta --repair-after --degraded --allow-faults --tls "
-      "--scrub-window --scrub-period --encrypt --key-file", "start a cluster on this machine",
+      "--trust-local-users --scrub-window --scrub-period --encrypt --key-file",
+      "start a cluster on this machine",
       "Starts the metadata replicas and nodes in DIR as daemons, and mounts the cluster on "
       "MOUNTPOINT. An empty DIR gets a new cluster.",
       "vstackfs up --dir /srv/cluster /mnt/videos", .is_strict = true,

@@ -51,10 +51,6 @@ static int up_check(const struct cluster_run *c, const struct cli_args *a)
                         c->file.metas_count > 0
                             ? " (vstackfs node add DIR --cluster CLUSTER.json adds one)"
                             : "");
-    if (a->tls && c->file.tls[0] == '\0')
-        return cli_fail("%s was created without --tls and uses plain HTTP; leave --tls out, or "
-                        "copy the videos into a new cluster",
-                        c->dir);
     if (a->metas == CLI_NOT_GIVEN || a->metas == c->file.metas_count)
         return 0;
     if (c->file.metas_count == 0)
@@ -65,11 +61,29 @@ static int up_check(const struct cluster_run *c, const struct cli_args *a)
                     c->file.metas_count, c->file.metas_count == 1 ? "" : "s");
 }
 
+/* A cluster that is running keeps its protocol. Without an option that is no error, so that a
+ * member that has failed can be started again. */
+static int up_check_protocol(const struct cluster_run *c, const struct cli_args *a)
+{
+    const bool is_open = c->file.tls[0] == '\0';
+
+    if (is_open == a->trust_local_users)
+        return 0;
+    if (!is_open)
+        return cli_fail("%s is running with TLS; leave --trust-local-users out, or first run: "
+                        "vstackfs down --dir %s",
+                        c->dir, c->dir);
+    (void)cli_fail("%s%s is running without TLS, and trusts every local user; to close it, run "
+                   "vstackfs down --dir %s, and then this command again",
+                   a->tls ? "" : "warning: ", c->dir, c->dir);
+    return a->tls ? 1 : 0;
+}
+
 static int up_run(struct cluster_run *c, const struct cli_args *a)
 {
     char why[VS_WHY_BYTES], lost[12];
 
-    if (up_check(c, a) != 0)
+    if (up_check(c, a) != 0 || up_check_protocol(c, a) != 0)
         return 1;
     if (a->replace_meta != 0) {
         snprintf(lost, sizeof(lost), "%u", a->replace_meta);
@@ -94,12 +108,14 @@ int cli_up(struct cli_args *a)
     const struct cluster_run_new fresh = {
         .metas = a->metas != CLI_NOT_GIVEN ? (unsigned)a->metas : CLUSTER_RUN_METAS_DEFAULT,
         .nodes = a->nodes != 0 ? a->nodes : CLUSTER_RUN_NODES_DEFAULT,
-        .tls = a->tls,
+        .tls = !a->trust_local_users,
     };
     int r;
 
     if (fresh.metas != 0 && fresh.metas % 2 == 0)
         return cli_fail("--metas must be 1, 3 or 5, or 0 to keep the metadata in the mount");
+    if (a->tls && a->trust_local_users)
+        return cli_fail("--tls and --trust-local-users exclude each other");
     if (a->encrypt && a->rest_count == 0)
         return cli_fail("--encrypt needs a mount point: the first mount creates the key");
     if (c == NULL)

@@ -223,7 +223,11 @@ static const struct conf_option options[] = {
       "Time from the start of one scrub pass to the next. Default: 14d." },
     { "--degraded", conf_switch, AT(degraded), "Continue without the daemons that fail to start." },
     { "--allow-faults", conf_switch, AT(allow_faults), "Allow vstackfs node fault." },
-    { "--tls", conf_switch, AT(tls), "Use mutual TLS in a new cluster." },
+    { "--tls", conf_switch, AT(tls),
+      "Fail if the cluster is already running without TLS." },
+    { "--trust-local-users", conf_switch, AT(trust_local_users),
+      "Use plain HTTP instead of mutual TLS, until the cluster is stopped. Every local user can "
+      "then read, change and delete all files." },
     { "--encrypt", conf_switch, AT(encrypt), "Encrypt a new library." },
     { "--valid TIME", conf_text, AT(valid), "Lifetime, up to 366d.", "7d", .command = "web-link" },
     { "--valid TIME", conf_text, AT(valid), "Lifetime, such as 30m, 12h or 90d." },

@@ -38,7 +38,7 @@ struct cli_args {
     const char *dir;
     uint64_t metas; /* or CLI_NOT_GIVEN */
     unsigned nodes, replace_meta, repair_after_s;
-    bool degraded, allow_faults, tls, encrypt;
+    bool degraded, allow_faults, tls, trust_local_users, encrypt;
     const char *valid, *ca;
     const char *name, *address, *disks[CLI_DISKS_MAX];
     unsigned disk_count;

@@ -2,6 +2,7 @@
 # An encrypted cluster: the first mount makes the key, another mount needs it. Nodes and replicas show no film, nodes no
 # name either, and a lost node is made good by replicas that have no key.
 . "$(dirname "$0")/../bench_lib.sh"
+plain_http "it imitates an older mount, which has no certificate"
 
 sentence='Nobody but the owner reads this sentence.'
 { yes "$sentence" || :; } | head -c $((2 * CHUNK + 12345)) >"$WORK/diary.txt"

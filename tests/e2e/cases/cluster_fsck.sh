@@ -2,6 +2,7 @@
 # In a cluster, too, `vstackfs fsck` names the part of a film whose fragments are gone from three nodes, and the film is
 # whole once it is copied in anew; wrong bytes are found by the nodes themselves.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it deletes fragments without a ticket, and starts a node by hand"
 
 FILM=$MNT/wedding.mkv
 

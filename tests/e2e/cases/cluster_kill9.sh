@@ -2,6 +2,7 @@
 # kill -9 of the mount and of all nodes at once, in the middle of uploads: after up, what cp had
 # acknowledged is there, byte-exact. And another node's store, or another cluster's, is refused.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it starts a node by hand"
 
 cl_kill9_cycles --metas 0
 

@@ -2,6 +2,7 @@
 # Seven storage nodes, 3+2: all are used. While the cluster is mounted a node joins and is used, one is
 # drained and gets nothing new, one moves to another address and is found there; films stay byte-exact.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it starts a node by hand"
 
 JOINED=''
 join_end=$(declare -f at_exit | sed '1s/at_exit/cluster_exit/')

@@ -5,6 +5,7 @@
 
 OTHER=$CASE_DIR/other
 mkdir -p "$OTHER"
+plain_http "its client has no certificate"
 cl_up --metas 1
 timeout "$PATIENCE_S" "$VSTACKFS" --cluster "$DATA/cluster.json" --data "$CASE_DIR/other_data" "$OTHER" \
     >>"$CASE_DIR/vstackfs.out" 2>>"$CASE_DIR/vstackfs.err"

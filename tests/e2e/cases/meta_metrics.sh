@@ -5,6 +5,7 @@
 cluster_exit() { :; }
 eval "$(declare -f at_exit | sed '1s/at_exit/cluster_exit/')"
 . "$(dirname "$0")/../meta_lib.sh"
+plain_http "its client has no certificate"
 at_exit() {
     daemon_end
     cluster_exit

@@ -2,6 +2,7 @@
 # The examples of docs/API.md for several replicas do what is written there; what replicas do not
 # take from strangers.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "the examples use curl without a certificate"
 
 cl_up --metas 3
 python3 -c 'import sys; sys.stdout.write("film\n" * 1000000)' >"$WORK/film.mkv"

@@ -2,6 +2,7 @@
 # A metadata replica whose disk is lost is replaced by a new one while films are written; the new
 # one's vote counts, and the old id is never taken again.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it starts a replica by hand"
 
 NEW_DATA=$CASE_DIR/meta4
 

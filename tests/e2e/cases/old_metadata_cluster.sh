@@ -2,6 +2,7 @@
 # Replicas that were rolled back together, or emptied, refuse every change, and change nothing on the nodes.
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../fence_lib.sh"
+plain_http "it starts a replica by hand"
 
 cluster_says() { # FILTER VALUE
     [ "$({ vs status --json --cluster "$DATA/cluster.json" || :; } | jq -r "$1")" = "$2" ] # It fails unless the state is ok.

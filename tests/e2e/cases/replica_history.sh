@@ -2,6 +2,7 @@
 # A replica that was not restored or salvaged together with the others neither votes nor serves, and can be replaced.
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../recovery_lib.sh"
+plain_http "it starts a replica by hand"
 
 url_of() {
     jq -er ".metas[] | select(.id == \"$1\") | .url" "$DATA/cluster.json"

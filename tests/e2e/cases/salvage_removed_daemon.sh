@@ -2,6 +2,7 @@
 # A node that was removed from a cluster holds the third fragment. Salvage does not claim success
 # while nothing serves that node, and the command that it prints makes the video readable.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it starts a node by hand"
 
 make_bytes "$WORK/video" $((3 * INLINE))
 cl_up --metas 1

@@ -3,6 +3,7 @@
 # replica and a node are stopped, and the picture of a chunk shows who agrees and who is away. The page's
 # mount ends with the replica, however that ends.
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "a browser reads the API of a replica"
 
 for program in chromium chromedriver; do
     command -v $program >/dev/null || skip "$program is missing: apt-get install chromium chromium-driver"

@@ -4,6 +4,7 @@
 # limit: 1000
 # alone: it depends on the default timeouts
 . "$(dirname "$0")/../cluster_lib.sh"
+plain_http "it starts a node by hand"
 no_trash "deletions must wait for a node that is away"
 default_timeouts
 

@@ -3,6 +3,7 @@
 # says what to do about a disk of another machine. It shows SMART data, and the time left of a repair and a drain.
 . "$(dirname "$0")/../cluster_lib.sh"
 . "$(dirname "$0")/../smart_lib.sh"
+plain_http "it starts a node by hand"
 
 export PYTHONPATH=$ROOT/tests/e2e MNT WORK DATA VSTACKFS VSTACK_NODE
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
