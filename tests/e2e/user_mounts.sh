@@ -98,9 +98,9 @@ as anna chmod 755 card/locked videos/card/locked
 as anna "$VSTACKFS" import --move card videos/card
 [ -z "$(ls -A card)" ]
 says "left: cannot copy its owner" as ben "$VSTACKFS" export videos/card "$WORK/his"
-says "left: cannot copy its owner" as ben "$VSTACKFS" export --move videos/card "$WORK/his"
+says "left: cannot copy its owner" as ben "$VSTACKFS" export --move --yes videos/card "$WORK/his"
 says "owner of the mount" as ben "$VSTACKFS" import --move "$WORK/his" videos/shared
-as anna "$VSTACKFS" export --move videos/card "$WORK/hers"
+as anna "$VSTACKFS" export --move --yes videos/card "$WORK/hers"
 cmp "$WORK/film.mkv" "$WORK/hers/link.mkv"
 [ "$(stat -c '%U %a %h' "$WORK/hers/locked/film.mkv") $(getfattr --absolute-names --only-values -n user.tag "$WORK/hers/link.mkv")" = "anna 444 2 1" ]
 [ -z "$(ls -A videos/card)" ]

@@ -43,7 +43,7 @@ def export_folder(world, dice):
     require(not world.was_metadata_full)
     folder, paths = some_folder(world, dice)
     directory, moves = empty_directory(world, 'export'), dice.chance(0.5)
-    result = world.machine.execute('export', *(['--move'] if moves else []), world.path(folder), directory)
+    result = world.machine.execute('export', *(['--move', '--yes'] if moves else []), world.path(folder), directory)
     world.say(f'{folder}: {result.stdout.strip()}')
     for path in paths:
         file, is_gone = world.model.files[path], not os.path.exists(world.path(path))

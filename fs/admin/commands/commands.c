@@ -307,8 +307,8 @@ const struct cli_command cli_commands[] = {
       "Finds the nodes in the configuration, the old metadata and the mounted file systems, shows "
       "its plan, and asks. Current metadata gets the changes that only the nodes have. Other "
       "metadata is set aside, and rebuilt from the nodes; nothing is deleted. Without a terminal "
-      "it needs --yes. On a storage machine of a cluster from vstackfs setup a rebuild needs no "
-      "--yes, and each NAME is a machine whose replica is lost, or a machine or node that is "
+      "it needs --yes. On a storage machine of a cluster from vstackfs setup, "
+      "each NAME is a machine whose replica is lost, or a machine or node that is "
       "gone. The exit status is 0 only if nothing is lost. See RECOVERY.md.",
       "vstackfs recover\n"
       "vstackfs recover --yes --data /srv/meta --disk /mnt/disk1 --disk /mnt/disk2\n"
@@ -347,8 +347,8 @@ const struct cli_command cli_commands[] = {
     { "key add", "", cli_key, "--key-file --new-key-file --mount", "add a key",
       "Needs an existing key. Prompts for each key that is not given as a file.",
       "vstackfs key add --key-file old.key --new-key-file new.key" },
-    { "key remove", "SLOT", cli_key, "--key-file --mount", "remove a key",
-      "With --key-file, or in a terminal, it first checks that you have a key that remains. The "
+    { "key remove", "SLOT", cli_key, "--key-file --yes --mount", "remove a key",
+      "It first checks that you have a key that remains: that of --key-file, or a passphrase. The "
       "last key cannot be removed. Earlier backups still open with a removed key.",
       "vstackfs key remove 1 --key-file new.key" },
 

@@ -212,6 +212,9 @@ static int check_before_start(struct command *m)
     const struct copy *c = &m->copy;
     const struct vs_json *status = c->library.status;
     char needed[CLI_SIZE_BYTES], available[CLI_SIZE_BYTES];
+    /* Only a move deletes something, so a script needs no --yes for a copy. */
+    const bool is_confirmed =
+        m->args->yes || m->args->dry_run || (!c->deletes_source && !cli_can_ask());
     bool is_in_place = false;
 
     for (unsigned d = 0; d < c->destination_count; d++) {
@@ -220,7 +223,7 @@ static int check_before_start(struct command *m)
             return cli_fail("%s: it is read-only; mount it for writing. If it has NTFS, shut "
                             "Windows down fully first",
                             c->destinations[d].path);
-        if (copy_confirm_system_disk(&c->destinations[d], m->args->yes || m->args->dry_run) != 0)
+        if (copy_confirm_system_disk(&c->destinations[d], is_confirmed) != 0)
             return 1;
     }
     for (unsigned s = 0; s < c->source_count; s++)

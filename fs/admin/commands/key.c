@@ -108,8 +108,7 @@ static int add(const struct cli_args *a, struct key_slots *s)
     return r < 0 ? cli_fail("%s", why) : 0;
 }
 
-/* Check that the user has a secret for one of the remaining slots. A script that names no key file
- * is not asked. */
+/* Check that the user has a secret for one of the remaining slots, unless --yes vouches for it. */
 static int check_remaining(const struct cli_args *a, const struct key_slots *s)
 {
     struct key_source source = { .file = a->key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
@@ -117,8 +116,11 @@ static int check_remaining(const struct cli_args *a, const struct key_slots *s)
     struct crypt_key *key;
     int r;
 
-    if (source.file == NULL && !source.may_ask)
+    if (source.file == NULL && a->yes)
         return 0;
+    if (source.file == NULL && !source.may_ask)
+        return cli_fail("without one of the remaining keys, all files are lost; nothing was "
+                        "changed. Show that you have one with --key-file, or add --yes");
     if (source.file == NULL)
         fputs("Enter a passphrase that remains in use, or give --key-file.\n", stderr);
     key = crypt_key_new(NULL);

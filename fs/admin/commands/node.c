@@ -164,7 +164,7 @@ static int check_replacement_size(const struct cli_args *a, const char *file, co
     (void)cli_fail("warning: %s is too small: it has %s of space for the %s of %s; what fits on "
                    "no other node keeps its reduced redundancy until you add a disk",
                    dir, cli_size(available, available_text), cli_size(needed, needed_text), name);
-    return cli_can_ask() && !cli_confirm() ? cli_fail("nothing was changed") : 0;
+    return cli_require_consent(a->yes);
 }
 
 /* Find the directory of a cluster's node, before its removal erases the record. */

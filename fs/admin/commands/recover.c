@@ -43,9 +43,6 @@ static int confirm_setup(void *arg, const struct recover_plan *plan, char why[VS
     recover_show_plan(rec, plan);
     if (!rec->cli->json)
         puts("  Replace all metadata replicas, and restart the nodes and mounts.");
-    /* A script needs no --yes here if the library is down anyway. */
-    if (plan->action == RECOVER_SALVAGE && !cli_can_ask())
-        return 0;
     return ask_consent(rec->cli, why);
 }
 

@@ -362,10 +362,9 @@ int mirror_choose_keep(struct mirror *m)
     (void)cli_fail("the shorter --keep deletes old files for good: %" PRIu64 ", %s", x.tally.files,
                    cli_size(x.tally.bytes, size));
     if (cli_can_ask())
-        return cli_confirm() ? 0 : cli_fail("nothing was changed");
-    if (m->is_keep_in_minutes) {
-        (void)cli_fail("warning: the earlier time still applies; if you meant minutes, add --yes");
-        m->settings.keep_s = earlier_s;
-    }
+        return cli_require_consent(false);
+    /* A nightly run must still copy the new files. */
+    (void)cli_fail("warning: the earlier time still applies; to delete these files, add --yes");
+    m->settings.keep_s = earlier_s;
     return 0;
 }

@@ -56,7 +56,9 @@ static int pair_new(struct mirror *m, const struct vs_json *records)
             return cli_fail("%s: it is neither a mirror nor empty; name an empty directory", path);
     vs_rand_system(random, sizeof(random));
     vs_hex(random, sizeof(random), m->mark.id);
-    return copy_confirm_system_disk(m->target.sources, m->is_confirmed || m->is_dry_run);
+    /* A first run deletes nothing, so a script needs no --yes. */
+    return copy_confirm_system_disk(m->target.sources,
+                                    m->is_confirmed || m->is_dry_run || !cli_can_ask());
 }
 
 /* The disk changes hands only if its former library has not used it since the restore. */

@@ -77,9 +77,7 @@ int restore_check_target(struct copy *c, bool is_confirmed)
         return cli_fail("%s: it admits users whom the mirrored directory kept out; restore into a "
                         "new, empty directory",
                         target);
-    if (is_confirmed || !cli_can_ask() || cli_confirm())
-        return 0;
-    return cli_fail("nothing was changed");
+    return cli_require_consent(is_confirmed);
 }
 
 int restore_top_permissions(const struct copy *c)

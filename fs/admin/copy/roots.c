@@ -294,9 +294,7 @@ int copy_confirm_system_disk(const struct copy_root *root, bool is_confirmed)
     (void)cli_fail(
         "warning: %s is on the system disk; if another disk belongs there, mount it first",
         root->path);
-    if (is_confirmed || !cli_can_ask() || cli_confirm())
-        return 0;
-    return cli_fail("nothing was changed");
+    return cli_require_consent(is_confirmed);
 }
 
 int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)

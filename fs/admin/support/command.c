@@ -404,3 +404,12 @@ bool cli_confirm(void)
 {
     return question_confirm("Continue?");
 }
+
+int cli_require_consent(bool has_yes)
+{
+    if (has_yes)
+        return 0;
+    if (!cli_can_ask())
+        return cli_fail("nothing was changed; to continue anyway, add --yes");
+    return cli_confirm() ? 0 : cli_fail("nothing was changed");
+}

@@ -121,6 +121,9 @@ bool cli_state_is(const struct vs_json *report, const char *state);
 bool cli_can_ask(void);
 /* Ask "Continue? [y/N]" on standard error, and return whether the user agrees. */
 bool cli_confirm(void);
+/* Get consent to a loss that the caller has just described. --yes gives it, or else the user on a
+ * terminal. Returns the exit code. */
+int cli_require_consent(bool has_yes);
 
 /* Print "vstackfs: " and the message to stderr. Returns 1, the exit code. */
 int cli_fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));

@@ -88,11 +88,14 @@ slots() {
 slots_are() { [ "$(slots)" = "$1" ]; }
 await "$PATIENCE_S" slots_are 1
 refute "$VSTACKFS" key add --mount "$MNT" --key-file "$CASE_DIR/second.key" --new-key-file "$CASE_DIR/second.key"
-refute "$VSTACKFS" key remove 1 --mount "$MNT"
+refute "$VSTACKFS" key remove 1 --yes --mount "$MNT"
 vs key add --mount "$MNT" --key-file "$CASE_DIR/first.key" --new-key-file "$CASE_DIR/second.key" | finds 'slot 2 was added'
 await "$PATIENCE_S" slots_are 2
 vs_refused 'opens none of the remaining slots' key remove 1 --key-file "$CASE_DIR/first.key" --mount "$MNT"
+vs_refused 'or add --yes' key remove 1 --mount "$MNT"
 vs key remove 1 --key-file "$CASE_DIR/second.key" --mount "$MNT" >>"$CASE_DIR/said"
+vs key add --mount "$MNT" --key-file "$CASE_DIR/second.key" --new-key-file "$CASE_DIR/first.key" | finds 'slot 3 was added'
+vs key remove 3 --yes --mount "$MNT" >>"$CASE_DIR/said"
 equal "slots" "$(vs key ls --json --mount "$MNT" | jq -c 'map(.slot)')" '[2]'
 await "$PATIENCE_S" slots_are 1
 fingerprint "$MNT" >"$WORK/before"

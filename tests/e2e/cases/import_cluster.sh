@@ -31,7 +31,7 @@ exec 7>>"$CASE_DIR/other/files/recording"
 echo first >&7
 sync "$CASE_DIR/other/files/recording"
 await "$PATIENCE_S" grep first "$MNT/files/recording"
-refute "$VSTACKFS" export --move "$MNT/files" out 7>&- >output
+refute "$VSTACKFS" export --move --yes "$MNT/files" out 7>&- >output
 finds 'recording: left: it is open for writing on another mount' <output
 exists out/birthday
 absent "$MNT/files/birthday"
@@ -39,5 +39,5 @@ echo second >&7
 exec 7>&-
 await "$PATIENCE_S" grep second "$MNT/files/recording"
 eventually_equal "open elsewhere" no vattr "$MNT/files/recording" open_elsewhere
-"$VSTACKFS" export --move "$MNT/files" out
+"$VSTACKFS" export --move --yes "$MNT/files" out
 equal "the recording" "$(xargs <'out/recording (2)')" "first second"

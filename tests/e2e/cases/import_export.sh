@@ -63,7 +63,7 @@ same_inode "$MNT/a/video.mkv" "$MNT/private/link.mkv"
 touch -d '2020-01-02 03:04:05.678' "$MNT/private"
 
 "$VSTACKFS" trash empty --mount "$MNT" >/dev/null
-"$VSTACKFS" export --move "$MNT" out
+"$VSTACKFS" export --move --yes "$MNT" out
 describe out | diff -a before -
 same_inode out/a/video.mkv out/private/link.mkv
 at_most "blocks of the sparse file" "$(stat -c %b out/sparse)" 16384
@@ -130,7 +130,7 @@ echo mistake | tee "$MNT/old/deleted" >"$MNT/old/a"
 mv "$MNT/old/a" "$MNT/old/renamed"
 rm "$MNT/old/deleted"
 "$VSTACKFS" trash policy "$MNT/old" no-hold
-"$VSTACKFS" export --move "$MNT/old" away
+"$VSTACKFS" export --move --yes "$MNT/old" away
 "$VSTACKFS" trash restore "$MNT/old/deleted"
 "$VSTACKFS" trash policy "$MNT/old" | finds 'policy: no-hold'
 

@@ -123,7 +123,7 @@ only_adds
 # The replacement that an earlier run has staged is not transferred again.
 run 0 "$COUNTS + [(.foreign | length), .expired_runs]" '[1,0,2,1,0]' --keep 40d
 run 0 .expired_runs 0
-run 0 '[.expired_runs, .expired[0].reason]' '[1,"old files: 1, 0 B"]' --keep 30d
+run 0 '[.expired_runs, .expired[0].reason]' '[1,"old files: 1, 0 B"]' --keep 30d --yes
 absent "$old"
 equal "the foreign file" "$(cat "$usb/zz")" theirs
 rm "$usb/zz"

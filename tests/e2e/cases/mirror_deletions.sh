@@ -65,12 +65,12 @@ vs_refused 'would empty that backup' import --move "$usb/2019" "$MNT/2019"
 vs_refused 'would empty that backup' import --move "$usb" "$MNT"
 mkdir "$WORK/above" "$MNT/imported" && cp -a "$usb" "$WORK/above/2019"
 "$VSTACKFS" import --move "$WORK/above" "$MNT/imported" | finds '2019: skipped: a mirror'
-refute "$VSTACKFS" export --move "$MNT" "$WORK/above" >"$WORK/out" 2>&1
+refute "$VSTACKFS" export --move --yes "$MNT" "$WORK/above" >"$WORK/out" 2>&1
 finds 'wedding: left: 2019 is a mirror' <"$WORK/out"
 mv "$WORK"/above/{d,e} "$MNT"
 
 mkdir "$usb/exported"
-vs export --move "$MNT/2019" "$usb/exported" >/dev/null
+vs export --move --yes "$MNT/2019" "$usb/exported" >/dev/null
 mirror 0 .complete true "$MNT" "$usb"
 equal "the exported file" "$(cat "$usb/exported/wedding")" 2019/wedding
 
@@ -95,6 +95,8 @@ refute answer n mirror --keep 1d "$MNT" "$usb"
 finds 'deletes old files for good: 1, 2 B' <"$WORK/screen"
 mirror 0 .expired_runs 0 --keep 12m "$MNT" "$usb"
 finds 'less than a day' <"$WORK/warnings"
+mirror 0 .expired_runs 0 --keep 1d "$MNT" "$usb"
+finds 'the earlier time still applies.*add --yes' <"$WORK/warnings"
 mirror 0 .expired_runs 1 --keep 1d --dry-run "$MNT" "$usb"
 equal "the remembered time" "$(vs_status '.mirrors[0].keep_s')" $((30 * 86400))
 answer y mirror --keep 1d "$MNT" "$usb"
@@ -123,5 +125,14 @@ for command in mirror export; do
     finds 'is on the system disk' <"$WORK/screen"
     equal "$command has left" "$(ls -A "$system")" ''
 done
+# A script may copy there, but moves only with --yes.
+mkdir "$MNT/family" "$system/"{copy,move}
+echo video >"$MNT/family/wedding"
+vs_refused 'add --yes' export --move "$MNT/family" "$system/move"
+equal "files after the refusal" "$(ls -A "$MNT/family") $(ls -A "$system/move")" 'wedding '
+"$VSTACKFS" export "$MNT/family" "$system/copy" </dev/null
+"$VSTACKFS" export --move --yes "$MNT/family" "$system/move" </dev/null
+equal "exported files" "$(ls -A "$MNT/family"; cat "$system/"{copy,move}/wedding)" $'video\nvideo'
+rm -r "$system/"{copy,move}
 mirror 0 .complete true "$MNT" "$system"
 finds 'is on the system disk' <"$WORK/warnings"

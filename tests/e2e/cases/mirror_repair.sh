@@ -84,6 +84,9 @@ mirror 0 .complete true "$MNT/private" "$WORK/folder"
 new_library "$scratch"
 mirror 0 .restore.copied 1 --restore "$WORK/folder" "$scratch"
 finds 'mirror of the folder private' <"$WORK/warnings"
+# Now it has files.
+vs_refused 'add --yes' mirror --restore "$WORK/folder" "$scratch"
+mirror 0 .restore.identical 1 --restore --yes "$WORK/folder" "$scratch"
 equal "the library's mode" "$(stat -c %a "$scratch")" 755
 vs_refused 'mirrors another library' mirror "$scratch" "$WORK/folder"
 mkdir "$scratch/private"
@@ -116,7 +119,7 @@ rm "$scratch/first" && make_bytes "$scratch/second" $((5 * MIB))
 mirror 1 .removed 1 "$scratch" "$small"
 finds 'keeps 5.0 MiB.*--keep 1s.*--keep 30d' <"$WORK/warnings"
 reported vs status "$scratch" | finds "disk is full"
-mirror 0 '[.copied, .expired_runs, .failed]' '[1,1,[]]' --keep 1s "$scratch" "$small"
+mirror 0 '[.copied, .expired_runs, .failed]' '[1,1,[]]' --keep 1s --yes "$scratch" "$small"
 MNT=$scratch status_is .state ok
 MNT=$scratch DATA=$scratch.data vs_umount
 

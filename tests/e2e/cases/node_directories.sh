@@ -104,8 +104,9 @@ vs_mount
 at_least "the bytes of n3" "$(vs_status '.nodes[2].stored_bytes')" $((5 * 2 * CHUNK / 3))
 python3 "$ROOT/tests/e2e/terminal.py" 'see=[y/N]' $'key=\n' -- \
     bash -c '! "$@"' - "$VSTACKFS" node replace n3 "$D/small" --mount "$MNT"
+vs_refused 'add --yes' node replace n3 "$D/small" --mount "$MNT"
 equal "files on the small disk" "$(ls -A "$D/small")" ""
-"$VSTACKFS" node replace n3 "$D/small" --mount "$MNT" </dev/null 2>"$WORK/warning"
+"$VSTACKFS" node replace n3 "$D/small" --yes --mount "$MNT" </dev/null 2>"$WORK/warning"
 finds 'is too small' "$WORK/warning"
 await "$PATIENCE_S" advice_matches 'n3 is full.*their repair has no space.*vstackfs node add /'
 mkdir "$D/6/d"

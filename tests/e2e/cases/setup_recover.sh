@@ -31,21 +31,22 @@ ip -n beta neighbour flush all
 cp "$B/etc/machines.json" "$WORK/machines.json"
 dp_refused "add alpha to this command" recover --force
 dp_refused "no machine or node named 'alhpa'" recover alhpa
-dp_refused "to accept the losses, add --force" recover alpha
+dp_refused "to accept the losses, add --force" recover alpha --yes
 dp_refused "holds no node" recover alpha --disk "$B/disk3"
 for n in 1 2 3; do mv "$A/disk$n" "$B/old$n"; done
 moved=(--disk "$B/old1" --disk "$B/old2" --disk "$B/old3")
 dp_on beta systemctl stop vstack-node@n5
-dp_refused "node n5 on beta does not respond" recover alpha "${moved[@]}"
+dp_refused "node n5 on beta does not respond" recover alpha "${moved[@]}" --yes
 dp_on beta systemctl start vstack-node@n5
-refute recover alpha "${moved[@]}" --key-file "$WORK/wrong"
+refute recover alpha "${moved[@]}" --yes --key-file "$WORK/wrong"
 recover alpha "${moved[@]}" --dry-run | finds "nothing was written"
 equal "losses" "$(recover alpha "${moved[@]}" --dry-run --json | jq .lost)" 0
 same "$WORK/machines.json" "$B/etc/machines.json"
 equal "directories of beta" "$(ls "$B/data")" mount
 
 # ---- the recovery ----
-recover alpha "${moved[@]}" | finds "2 machines, 5 disks and 1 metadata replica"
+dp_refused "add --yes" recover alpha "${moved[@]}"
+recover alpha "${moved[@]}" --yes | finds "2 machines, 5 disks and 1 metadata replica"
 same "$WORK/video" "$MNT/album/video"
 equal "small file" "$(cat "$MNT/album/notes")" notes
 cp "$WORK/video" "$MNT/later"

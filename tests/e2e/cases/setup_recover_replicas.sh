@@ -22,12 +22,12 @@ dp_on beta systemctl stop vstack-meta@2
 for name in alpha beta; do dp_on $name systemctl stop vstack-agent; done
 # Replica 3 needs an election timeout to notice that it is alone. Until then, `recover` reads the fence from it, and times out.
 asks_for_beta() {
-    ! default_timeouts dp_on gamma vstackfs recover alpha &>"$WORK/refused" || fail "recover ran without beta"
+    ! default_timeouts dp_on gamma vstackfs recover --yes alpha &>"$WORK/refused" || fail "recover ran without beta"
     ! grep -q "have a quorum" "$WORK/refused"
 }
 await "$PATIENCE_S" asks_for_beta
 finds "add beta to this command" <"$WORK/refused"
-dp_on gamma vstackfs recover alpha beta >"$WORK/recovered" &
+dp_on gamma vstackfs recover --yes alpha beta >"$WORK/recovered" &
 await "$PATIENCE_S" grep -q "Starting node" "$WORK/recovered"
 
 # ---- the old quorum comes back before its machines have followed ----
@@ -56,7 +56,7 @@ for name in alpha beta gamma; do dp_power_on $name; done
 for node in alpha/1 alpha/2 beta/3 beta/4 gamma/5 gamma/6 gamma/7; do
     dp_on "${node%/*}" systemctl start "vstack-node@n${node#*/}"
 done
-dp_on beta vstackfs recover alpha beta gamma >"$WORK/recovered"
+dp_on beta vstackfs recover --yes alpha beta gamma >"$WORK/recovered"
 finds "from 7 of 7 nodes" <"$WORK/recovered"
 finds "3 machines, 7 disks and 3 metadata replicas" <"$WORK/recovered"
 dp_await_mount alpha

@@ -36,7 +36,7 @@ rm -r "$MNT/.Trash-0"
 equal "held" "$(held)" '.Trash-0/2019/clip .Trash-0/desktop archive/overwritten archive/video.part downloads/linked'
 trash release >/dev/null
 mkdir "$WORK/out"
-"$VSTACKFS" export --move "$MNT/archive" "$WORK/out" 2>&1 | finds 'holds some exported files'
+"$VSTACKFS" export --move --yes "$MNT/archive" "$WORK/out" 2>&1 | finds 'holds some exported files'
 equal "held after an export" "$(held)" archive/exported
 rm "$MNT/downloads/overwritten"
 equal "held with its last name" "$(held)" 'archive/exported downloads/overwritten'
