@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/copy.h"
 #include "fs/admin/copy/portable.h"
+#include "fs/mount/tree/path_limit.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -107,6 +108,25 @@ static bool is_reserved(const struct copy *c, const struct copy_entry *dir, cons
            (strcmp(name, "inbox") == 0 || strcmp(name, ".vstack") == 0);
 }
 
+/* Whether the mount would refuse to create this directory of an import. One that it has already may
+ * be beyond the limits. */
+static bool is_beyond_limits(const struct copy *c, const struct copy_entry *e)
+{
+    const char *top = c->destinations->path + strlen(c->library.mount); /* "" or "/a/b" */
+    VS_AUTO_FD int existing = -1;
+    size_t depth = 0;
+
+    for (const char *pos = top; *pos != '\0'; pos++)
+        depth += *pos == '/';
+    for (const struct copy_entry *above = e; above->parent != NULL; above = above->parent)
+        depth++;
+    if (depth <= PATH_LIMIT_DIR_DEPTH_MAX &&
+        strlen(top) + strlen(e->path) <= PATH_LIMIT_DIR_BYTES_MAX)
+        return false;
+    existing = copy_open_directory(c->destinations->fd, e->path, false);
+    return existing < 0;
+}
+
 static bool is_ignored(const struct copy *c, const struct copy_entry *dir, int fd, const char *name)
 {
     const bool is_mirror_top = dir->parent == NULL && c->sources[dir->source].is_mirror;
@@ -195,6 +215,8 @@ static int scan_name(struct copy *c, struct copy_entry *dir, int fd, const char 
                                 : "it has unpublished files; see vstackfs inbox ls";
     else if (strlen(e->path) > PATH_BYTES_MAX)
         obstacle = strerror(ENAMETOOLONG);
+    else if (S_ISDIR(st.st_mode) && c->is_import && is_beyond_limits(c, e))
+        obstacle = "its path in the library would be too deep or too long; move it up";
     else if (S_ISDIR(st.st_mode))
         obstacle = copy_boundary(c, fd, handle, &event);
     if (obstacle == NULL) {

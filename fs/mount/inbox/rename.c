@@ -15,6 +15,7 @@
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/names.h"
+#include "fs/mount/tree/path_limit.h"
 #include "fs/mount/write/orphan.h"
 #include <linux/fs.h>
 #include <sys/stat.h>
@@ -30,6 +31,16 @@ struct rename_ends {
 static bool found_dir(const struct names_found *f)
 {
     return f->kind == NAMES_STORED && S_ISDIR(f->attr.mode);
+}
+
+static int rename_check_limits(struct vsfs *fs, const struct rename_ends *e)
+{
+    const struct path_limit_name from = { e->from.dir, e->from.len }, to = { e->to.dir, e->to.len };
+    const int r = path_limit_check_move(fs, &e->src.attr, from, to);
+
+    if (r < 0 || (e->flags & RENAME_EXCHANGE) == 0)
+        return r;
+    return path_limit_check_move(fs, &e->dst.attr, to, from);
 }
 
 static int rename_check(struct vsfs *fs, const struct rename_ends *e)
@@ -61,7 +72,7 @@ static int rename_check(struct vsfs *fs, const struct rename_ends *e)
     } else if (!exchange && found_dir(&e->dst)) {
         return -EISDIR;
     }
-    return 0;
+    return rename_check_limits(fs, e);
 }
 
 /* ---- both inode->names are held ---- */
@@ -153,6 +164,8 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
 /* A file or directory got a new name. A file may be settled by it. */
 static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_name to)
 {
+    if (f->inode != NULL)
+        inode_set_name(f->inode, to.dir, to.text, to.len);
     if (found_dir(f)) {
         struct meta_req dir = { .op = META_GETATTR, .ino = f->attr.ino };
         const bool was_in_card = inbox_is_in_card(fs->inbox, f->attr.ino);
@@ -166,8 +179,6 @@ static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_n
             inbox_recover_soon(fs);
         return;
     }
-    if (f->inode != NULL)
-        inode_set_name(f->inode, to.dir, to.text, to.len);
     inbox_unexpect(fs, f->attr.ino);
     inbox_named(fs, f->attr.ino, to);
 }

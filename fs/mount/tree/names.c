@@ -10,6 +10,7 @@
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/tree/file_acl.h"
 #include "fs/mount/tree/files.h"
+#include "fs/mount/tree/path_limit.h"
 #include "fs/mount/write/orphan.h"
 #include "fs/mount/write/wfile.h"
 #include <string.h>
@@ -161,6 +162,8 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
         r = -ENOTDIR;
     if (r == 0 && dir.nlink == 0)
         r = -ENOENT;
+    if (r == 0)
+        r = path_limit_check_new(fs, (struct path_limit_name){ parent, len }, false);
     /* The file is committed at its close, whose error shells and many programs ignore. */
     if (r == 0 && meta_client_is_full(fs->meta))
         r = -ENOSPC;
@@ -213,8 +216,10 @@ int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                               .mode = mode, .uid = who->uid, .gid = who->gid, .rdev = rdev } };
     __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 };
     struct ns_answer answer;
-    int r = S_ISLNK(mode) ? 0 : make_inherit(fs, who, &e, &acl);
+    int r = path_limit_check_new(fs, (struct path_limit_name){ parent, len }, S_ISDIR(mode));
 
+    if (r == 0 && !S_ISLNK(mode))
+        r = make_inherit(fs, who, &e, &acl);
     if (r < 0)
         return r;
     e.content.flushed = S_ISREG(mode); /* There is no close() that would mark it as complete. */
@@ -250,8 +255,10 @@ int names_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name,
     };
     struct ns_answer answer;
     struct inode *i;
-    int r = link_commit(fs, ino);
+    int r = path_limit_check_new(fs, (struct path_limit_name){ parent, len }, false);
 
+    if (r == 0)
+        r = link_commit(fs, ino);
     if (r == 0)
         r = vsfs_change(fs, &e, &answer);
     if (r < 0)
