@@ -38,6 +38,7 @@ static void list_problems(const struct verdict_facts *f, struct problem_list *p)
         verdict_rule_shared_disk,
         verdict_rule_metadata_unconfirmed,
         verdict_rule_log_stalled,
+        verdict_rule_lock_lost,
     };
     /* These cannot wait for the end of an outage. */
     static verdict_rule_fn *const others[] = {

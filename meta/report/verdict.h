@@ -112,6 +112,8 @@ struct verdict_facts {
     const struct vs_json *lost_in_trash, *lost_and_held;
     struct tolerance tolerates; /* by the count; without one, that in `repair` is used */
     struct repair_report repair;
+
+    int32_t lost_lock_pid; /* as in fs/mount/inode/vsfs.h */
 };
 
 /* This also sets the members state, cause, summary, advice and problems of `report`, unless

@@ -98,6 +98,10 @@ verdict_rule_fn verdict_rule_node_hung, verdict_rule_node_down, verdict_rule_nod
     verdict_rule_scrub_overdue, verdict_rule_node_full, verdict_rule_too_few_nodes,
     verdict_rule_low_space;
 
+/* ---- meta/report/verdict_locks.c ---- */
+
+verdict_rule_fn verdict_rule_lock_lost;
+
 /* ---- meta/report/verdict_data.c ---- */
 
 verdict_rule_fn verdict_rule_lost, verdict_rule_redundancy, verdict_rule_not_counted;

@@ -159,6 +159,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->lost_paths = vs_json_get(report, "lost_files");
     f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");
     f->alert_error = alerts_setup_error(fs->alerts);
+    f->lost_lock_pid = fs->lost_lock_pid;
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
     f->is_out_of_space =
         vs_json_get_u64(vs_json_get(report, "space"), "room_bytes", &room_bytes) == 0 &&

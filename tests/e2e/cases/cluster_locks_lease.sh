@@ -37,8 +37,12 @@ tail -n 1 "$CASE_DIR/said" | finds 'No locks available'
 refute mv "$MNT/unwanted" "$MNT/count"
 equal "the counter" "$(flock "$OTHER/lock" cat "$OTHER/count")" other
 await "$PATIENCE_S" grep -q 'lock: another mount got the lock of process' "$MNT.data/vstackfs.log"
-exec 7<&-
-await "$PATIENCE_S" mkdir "$MNT/again"
+release_lock() {
+    status_is '[.problems[].cause] == ["lock_lost"]' true
+    exec 7<&-
+}
+cured_by lock_lost release_lock
+mkdir "$MNT/again"
 flock "$MNT/lock" sh -c "echo mine >>'$MNT/count'"
 equal "the counter" "$(flock "$OTHER/lock" cat "$OTHER/count" | xargs)" "other mine"
 refute grep -q 'unwanted: another mount' "$MNT.data/vstackfs.log"
