@@ -3,7 +3,7 @@
 #include "fs/mount/daemon/web.h"
 #include "common/base/log.h"
 #include "common/base/sha.h"
-#include "common/os/core_dump.h"
+#include "common/crypt/core_dump.h"
 #include "common/os/memory_size.h"
 #include "common/text/charset.h"
 #include "fs/confine/own_files.h"

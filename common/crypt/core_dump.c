@@ -1,6 +1,6 @@
 /* core_dump: clears the filter of core(5). PR_SET_DUMPABLE would also hide /proc/PID from the
  * process's own user. */
-#include "common/os/core_dump.h"
+#include "common/crypt/core_dump.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
