@@ -1,5 +1,6 @@
 """Compares what vstack-extract makes of the disks with what the mount shows."""
 import os
+import re
 import shutil
 import stat
 import subprocess
@@ -41,6 +42,18 @@ def unsettled_directories(world: World) -> list[str]:
     return [f'inbox/{CARDS}', CARDS] if has_waiting_files else [f'inbox/{CARDS}']
 
 
+def without_held_videos(found: dict, expected: dict, into: str, notes: str, held_sizes: set[int]) -> dict:
+    """Take out the videos that the trash holds for a damaged replacement, and give that its name back."""
+    def is_held(path: str) -> bool:
+        return os.path.isfile(f'{into}/{path}') and os.path.getsize(f'{into}/{path}') in held_sizes
+
+    rest = dict(found)
+    for path, name in re.findall(r'^vstack-extract: (.*): this is the version .* the later one is (.*)$', notes, re.M):
+        if is_held(path):
+            rest[path] = rest.pop(os.path.join(os.path.dirname(path), name), None)
+    return {path: file for path, file in rest.items() if path in expected or not is_held(path)}
+
+
 def check_extraction(world):
     """Stops the library, and leaves out as many disks as may fail."""
     machine = world.machine
@@ -48,13 +61,15 @@ def check_extraction(world):
         return
     disks = [disk.path for disk in machine.plugged()][stated_tolerance(world):]
     expected = tree(machine.mount)
+    # A replacement may still be judged before the mount stops, so any item may be held by then.
+    held_sizes = {entry['size'] for entry in world.trash_entries()}
     world.stop_for_salvage()
     into = machine.directory + '/extracted'
     key = ['--key-file', machine.directory + '/vstack.key'] if 'encrypted' in world.settings.variants else []
     result = subprocess.run([sys.executable, EXTRACTOR, '--to', into, *key, *disks], capture_output=True, text=True)
     if result.returncode != 0:
         raise Violation('the extractor reports a problem', result.stderr)
-    found = tree(into)
+    found = without_held_videos(tree(into), expected, into, result.stderr, held_sizes)
     shutil.rmtree(into)
     unsettled = unsettled_directories(world)
     paths = [path for path in expected.keys() | found.keys() if not any(is_within(path, top) for top in unsettled)]
