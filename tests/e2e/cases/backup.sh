@@ -76,8 +76,8 @@ same "$WORK/big" "$(find "$MNT" -name late.ts | head -n 1)"
 
 # A person lets go.
 before=$(fragments)
-equal "what gc names" "$(vs gc --json --mount "$MNT" | jq -r '.unknown_files[].name')" goes.ts
-vs gc --yes --give-up-files --mount "$MNT" | finds 'the deletion hold is released'
+equal "what gc names" "$(vs gc --json --mount "$MNT" | jq -r '.unknown_files[].name')" ''
+vs gc --yes --mount "$MNT" | finds 'the deletion hold is released'
 let_go() {
     [ "$(vs_status .waiting_to_be_collected)" = 0 ] && [ "$(fragments)" -lt "$before" ]
 }
