@@ -70,7 +70,7 @@ for n in 1 2 3 4; do cp "$WORK/video" "$MNT/kept$n.bin"; done
 head -c 120M /dev/zero | tr '\0' x >"$MNT/deleted.bin"
 rm "$MNT/deleted.bin"
 await_full_redundancy
-for n in 1 2 3 4 5 6; do fill_disk "$D$n"; done
+for n in 1 2 3 4 5 6; do mount -o "remount,size=$(($(df -k --output=used "$D$n" | tail -n 1) + 64))k" "$D$n"; done # They are full now.
 lose_disks "${D}3"/*
 await "$PATIENCE_S" status_is '.repair.chunks_failed + .repair.chunks_blocked > 0' true
 reported vs status --mount "$MNT" | finds -E '^  space .* % full, [0-9]+ % with the trash'
