@@ -20,6 +20,16 @@ struct end_scan {
     uint8_t window[FILE_END_READ_BYTES];
 };
 
+static inline uint64_t end_min(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline uint64_t end_max(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 /* Return `len` bytes at `at`, which stay valid until the next call with `s`. NULL: the file has
  * fewer, or the scan has given up. */
 const uint8_t *end_bytes(struct end_scan *s, uint64_t at, size_t len);

@@ -3,7 +3,6 @@
 #include "common/base/assert.h"
 #include "ingest/cut/file_end_impl.h"
 #include <string.h>
-#include <sys/param.h>
 
 #define PADDING_STEP_BYTES 4096
 
@@ -14,7 +13,7 @@ const uint8_t *end_bytes(struct end_scan *s, uint64_t at, size_t len)
         return NULL;
     if (at < s->window_at || at + len > s->window_at + s->window_len) {
         s->window_at = at;
-        s->window_len = (size_t)MIN(s->size - at, sizeof(s->window));
+        s->window_len = (size_t)end_min(s->size - at, sizeof(s->window));
         s->read_bytes += sizeof(s->window);
         s->has_given_up = s->read_bytes > FILE_END_SCAN_BYTES_MAX ||
                           s->read(s->arg, at, s->window, s->window_len) != (int64_t)s->window_len;
@@ -48,14 +47,14 @@ bool end_matches(struct end_scan *s, uint64_t at, const char *text, size_t len)
 
 uint64_t end_search(struct end_scan *s, uint64_t from, uint64_t to, const char *text, size_t len)
 {
-    to = MIN(to, s->size);
+    to = end_min(to, s->size);
     while (from < to && len <= to - from) {
         const uint8_t *b = end_bytes(s, from, len), *found;
         size_t available;
 
         if (b == NULL)
             break;
-        available = (size_t)(MIN(to, s->window_at + s->window_len) - from);
+        available = (size_t)(end_min(to, s->window_at + s->window_len) - from);
         found = memmem(b, available, text, len);
         if (found != NULL)
             return from + (uint64_t)(found - b);
@@ -66,7 +65,7 @@ uint64_t end_search(struct end_scan *s, uint64_t from, uint64_t to, const char *
 
 uint64_t end_search_tail(struct end_scan *s, uint64_t bytes, const char *text, size_t len)
 {
-    uint64_t at = end_search(s, s->size - MIN(s->size, bytes), s->size, text, len);
+    uint64_t at = end_search(s, s->size - end_min(s->size, bytes), s->size, text, len);
     uint64_t last = at;
 
     for (; at != END_NOT_FOUND; at = end_search(s, at + 1, s->size, text, len))
@@ -79,7 +78,7 @@ uint64_t end_padding_start(struct end_scan *s)
     uint64_t start = s->size;
 
     while (start > 0 && s->size - start < END_PADDING_BYTES) {
-        size_t len = (size_t)MIN(start, PADDING_STEP_BYTES);
+        size_t len = (size_t)end_min(start, PADDING_STEP_BYTES);
         const uint8_t *b = end_bytes(s, start - len, len);
 
         if (b == NULL)

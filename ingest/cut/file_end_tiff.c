@@ -2,7 +2,6 @@
  * NEF, ARW, PEF. It is the end of the last directory, value or image. The index of a JPEG with
  * several images (CIPA DC-007, 5.2) has the same structure. Pure. */
 #include "ingest/cut/file_end_impl.h"
-#include <sys/param.h>
 
 #define DIRECTORIES_MAX 256
 #define ENTRIES_MAX     1024       /* of a directory */
@@ -90,7 +89,7 @@ static void tiff_note_data(struct tiff *t, const struct entry *offsets, const st
     }
     /* The two arrays may be too far apart for one window. */
     for (uint64_t first = 0; first < offsets->count; first += BATCH_VALUES) {
-        const uint64_t count = MIN(offsets->count - first, BATCH_VALUES);
+        const uint64_t count = end_min(offsets->count - first, BATCH_VALUES);
 
         for (uint64_t n = 0; n < count; n++)
             batch[n] = entry_value(t, offsets, first + n);
@@ -98,7 +97,7 @@ static void tiff_note_data(struct tiff *t, const struct entry *offsets, const st
             const uint64_t bytes = entry_value(t, lengths, first + n);
 
             if (bytes > 0)
-                t->end = MAX(t->end, batch[n] + bytes);
+                t->end = end_max(t->end, batch[n] + bytes);
         }
     }
 }
@@ -121,15 +120,16 @@ static void tiff_read_directory(struct tiff *t, uint64_t at)
         t->is_unknown = true;
         return;
     }
-    t->end = MAX(t->end, next_at + 4);
+    t->end = end_max(t->end, next_at + 4);
     if (next_at + 4 > t->scan->size)
         return;
     tiff_add_directory(t, tiff_number(t, next_at, 4));
     for (at += 2; at < next_at; at += ENTRY_BYTES) {
         const struct entry e = tiff_entry(t, at);
 
-        t->end = MAX(t->end, e.values_at + e.count * e.value_bytes);
-        for (uint64_t n = 0; entry_names_directories(&e) && n < MIN(e.count, DIRECTORIES_MAX); n++)
+        t->end = end_max(t->end, e.values_at + e.count * e.value_bytes);
+        for (uint64_t n = 0; entry_names_directories(&e) && n < end_min(e.count, DIRECTORIES_MAX);
+             n++)
             tiff_add_directory(t, entry_value(t, &e, n));
         for (size_t kind = 0; kind < DATA_KINDS; kind++) {
             if (e.tag == data_tags[kind].offsets)
@@ -158,19 +158,20 @@ uint64_t end_of_mpf_images(struct end_scan *s, uint64_t at)
 {
     struct tiff t = { .scan = s, .start = at, .is_big_endian = END_MATCHES(s, at, "MM") };
     const uint64_t directory = at + tiff_number(&t, at + 4, 4);
-    const uint64_t entry_count = MIN(tiff_number(&t, directory, 2), DIRECTORIES_MAX);
+    const uint64_t entry_count = end_min(tiff_number(&t, directory, 2), DIRECTORIES_MAX);
 
     for (uint64_t n = 0; n < entry_count; n++) {
         const struct entry e = tiff_entry(&t, directory + 2 + n * ENTRY_BYTES);
 
         if (e.tag != TAG_MP_ENTRIES)
             continue;
-        for (uint64_t image = 0; image < MIN(e.count / MP_ENTRY_BYTES, DIRECTORIES_MAX); image++) {
+        for (uint64_t image = 0; image < end_min(e.count / MP_ENTRY_BYTES, DIRECTORIES_MAX);
+             image++) {
             const uint64_t bytes = tiff_number(&t, e.values_at + image * MP_ENTRY_BYTES + 4, 4);
             const uint64_t offset = tiff_number(&t, e.values_at + image * MP_ENTRY_BYTES + 8, 4);
 
             if (offset != 0) /* The first image has none, and its size is often wrong. */
-                t.end = MAX(t.end, at + offset + bytes);
+                t.end = end_max(t.end, at + offset + bytes);
         }
         break;
     }
