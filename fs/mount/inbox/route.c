@@ -99,10 +99,20 @@ static int level_load(struct vsfs *fs, struct level *l, uint64_t library_parent)
 
 /* ---- who is kept out ---- */
 
-/* 1: the directory is private. */
+static bool has_acl_entry(const struct vs_buf *acl, const uint8_t *entry)
+{
+    for (size_t at = ACL_HEAD_BYTES; at + ACL_ENTRY_BYTES <= acl->len; at += ACL_ENTRY_BYTES) {
+        if (memcmp(acl->data + at, entry, ACL_ENTRY_BYTES) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* 1: the directory is private. Entries that it has inherited from the inbox itself do not count. */
 static int dir_is_private(struct vsfs *fs, const struct ns_attr *dir)
 {
-    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 };
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 }, given = { 0 };
+    struct ns_attr inbox;
     int r;
 
     if ((dir->mode & MAY_ENTER) != MAY_ENTER)
@@ -110,11 +120,17 @@ static int dir_is_private(struct vsfs *fs, const struct ns_attr *dir)
     r = file_acl_load(fs, dir, NS_F_ACL, &acl);
     if (r < 0 || acl.len == 0)
         return r;
-    for (size_t at = ACL_HEAD_BYTES; at + ACL_ENTRY_BYTES <= acl.len; at += ACL_ENTRY_BYTES) {
-        if ((acl.data[at + offsetof(struct posix_acl_xattr_entry, e_perm)] & S_IXOTH) == 0)
-            return 1;
+    r = attr_load(fs, NS_INO_INBOX, &inbox);
+    if (r == 0)
+        r = file_acl_load(fs, &inbox, NS_F_DEFAULT_ACL, &given);
+    for (size_t at = ACL_HEAD_BYTES; r == 0 && at + ACL_ENTRY_BYTES <= acl.len;
+         at += ACL_ENTRY_BYTES) {
+        const uint8_t *entry = acl.data + at;
+        const bool admits = (entry[offsetof(struct posix_acl_xattr_entry, e_perm)] & S_IXOTH) != 0;
+
+        r = !admits && !has_acl_entry(&given, entry);
     }
-    return 0;
+    return r;
 }
 
 /* 1: the library's directory admits nobody but its owner and those whom `dir` admits. */

@@ -83,6 +83,12 @@ echo secret >"$MNT/inbox/Family/secret.txt"
 await "$PATIENCE_S" waits_for Family/secret.txt "more private"
 vs inbox publish Family/secret.txt --mount "$MNT"
 refute as_nobody cat "$MNT/Family/secret.txt"
+chmod 755 "$MNT/inbox/Family"
+setfacl -m u:$NOBODY:- "$MNT/inbox/Family"
+echo secret >"$MNT/inbox/Family/acl.txt"
+await "$PATIENCE_S" waits_for Family/acl.txt "more private"
+vs inbox publish Family/acl.txt --mount "$MNT"
+refute as_nobody cat "$MNT/Family/acl.txt"
 rmdir "$MNT/inbox/Family"
 
 # cp -a and tar keep a folder private only while they fill it.
