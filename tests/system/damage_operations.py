@@ -51,7 +51,7 @@ def repair_from_mirror(world, dice):
             tool('rm', '-r', *glob.glob(path + '/*'))
         world.start()
         for node, path in nodes.items():
-            machine.on_mount('node', 'replace', '--give-up-files', node, path)
+            machine.on_mount('node', 'replace', '--yes', '--give-up-files', node, path)
         machine.wait_for('status to report lost files', lambda: machine.status().get('lost_files_count'))
         check_remedy(world, dice, [*command, mirror, machine.mount], [*command, machine.mount, mirror],
                      world.model.contents())

@@ -179,7 +179,7 @@ def try_remove(world, node):
 def try_replace(world, node):
     machine, old = world.machine, world.machine.disk_of(node)
     new = machine.new_disk()
-    is_replaced = machine.accepts('node', 'replace', node['id'], new.path)
+    is_replaced = machine.accepts('node', 'replace', '--yes', node['id'], new.path)
     world.say(f'{node["id"]} by {new.name}: {"replaced" if is_replaced else "not replaced"}')
     if is_replaced and old:
         machine.erase(old)

@@ -161,6 +161,11 @@ static int check_replacement_size(const struct cli_args *a, const char *file, co
     needed = bytes_to_rebuild(a, file, name);
     if (needed <= available)
         return 0;
+    /* One message that names the command, because the web page shows it, too. */
+    if (!a->yes && !cli_can_ask())
+        return cli_fail("%s is too small for the %s of %s; nothing was changed. Choose a larger "
+                        "disk, or add --yes to vstackfs node replace to accept less redundancy",
+                        dir, cli_size(needed, needed_text), name);
     (void)cli_fail("warning: %s is too small: it has %s of space for the %s of %s; what fits on "
                    "no other node keeps its reduced redundancy until you add a disk",
                    dir, cli_size(available, available_text), cli_size(needed, needed_text), name);
