@@ -41,7 +41,7 @@ mv "$DATA"/nodes/n{1,2,3} "$WORK/away/"
 vs_mount "${KEY[@]}"
 echo again >"$MNT/meanwhile.txt"
 salvage_without
-release_hold
+release_hold --give-up-files # The lost chunk has a register, which protects its fragments.
 nodes_return
 await "$PATIENCE_S" is_settled
 stop_logged
