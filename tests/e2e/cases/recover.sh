@@ -53,6 +53,7 @@ reports '.nodes | length' 5
 rm -r /srv/clone
 
 echo "== the unit has created an empty library, and the disks of a third one are mounted"
+rm -r "$DATA" # The failed attempts have marked it.
 vs_mount
 vs_umount
 DATA=/var/lib/third vs_mount --disk /srv/a/b/1 --disk /srv/a/b/2 --disk /srv/a/b/3 --disk /srv/a/b/4 --disk /srv/a/b/5
