@@ -18,9 +18,9 @@ mount_empty_disks() { # SIZE NUMBER...
 # empty_as_advised CAUSE
 empty_as_advised() {
     local before command
-    before=$(trashed)
+    before=$(trashed "$MNT")
     paste_remedy "$1" 'trash empty'
-    equal "the trash after the remedy as printed" "$(trashed)" "$before"
+    equal "the trash after the remedy as printed" "$(trashed "$MNT")" "$before"
     command=$(remedy_of "$1" 'trash empty')
     PATH=$(dirname "$VSTACKFS"):$PATH bash -c "${command/ --dry-run/}"
 }
