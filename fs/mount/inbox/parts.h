@@ -3,6 +3,7 @@
 #ifndef VS_FS_MOUNT_INBOX_PARTS_H
 #define VS_FS_MOUNT_INBOX_PARTS_H
 
+#include "fs/mount/inbox/remove.h"
 #include "fs/mount/inbox/route.h"
 #include "fs/mount/inbox/state.h"
 
@@ -12,29 +13,6 @@
 int inbox_protect(struct vsfs *fs, struct file *f, uint64_t keep_bytes);
 /* A user moves this file out of the inbox, or links it. Its present writers keep it. */
 void inbox_relinked(struct vsfs *fs, struct inode *i);
-
-/* ---- functions of fs/mount/inbox/remove.c (they wait) ---- */
-/* The name of this stored file is about to be unlinked or replaced. Publish the file, or move it to
- * the trash. The caller holds i->names. Returns an enum inbox_fate. */
-enum inbox_fate {
-    INBOX_MAY_BE_DELETED,
-    INBOX_HAS_LEFT,  /* It is published, or was moved by somebody else. */
-    INBOX_DISCARDED, /* It is in the trash, or was a duplicate. */
-};
-int inbox_preserve(struct vsfs *fs, struct inode *i, struct inbox_name at, bool is_unlink);
-/* The same for an unlink that may be meant to delete the file. -EPERM: it stays in the inbox. */
-int inbox_withdraw(struct vsfs *fs, struct inode *i, struct inbox_name at, uint32_t uid,
-                   enum inbox_intent intent);
-/* A writer is about to overwrite this upload, which cannot be published. Move it to the trash if it
- * is interrupted or was refused, and nobody else writes it. The caller holds i->names. Returns
- * an enum inbox_fate. */
-int inbox_preserve_overwritten(struct vsfs *fs, struct inode *i, const struct ns_attr *attr);
-/* A new file gets this name, and is not published yet. The caller holds no lock. */
-void inbox_name_made(struct vsfs *fs, struct inbox_name at);
-/* A stored file is about to be renamed. If it is "NAME.temp.EXT", and was created while NAME.EXT
- * was an alias, it is a new version of that file, which is moved to the trash. */
-void inbox_rewrite_ends(struct vsfs *fs, const struct ns_attr *attr, struct inbox_name from,
-                        struct inbox_name to);
 
 /* ---- functions of fs/mount/inbox/files.c ---- */
 /* End the writing of `i` by this handle: commit the file, and with `settle` publish it. (waits) */
