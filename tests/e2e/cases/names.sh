@@ -12,6 +12,14 @@ names=(
 )
 equal "length of the long name" ${#long} 255
 
+# The inbox numbers a name that differs from an earlier one only in case or normalization.
+published_name() {
+    case $1 in
+    upper.mkv | $'u\xcc\x88mlaut.mkv') echo "${1%.mkv} (2).mkv" ;;
+    *) printf '%s\n' "$1" ;;
+    esac
+}
+
 vs_mount
 mkdir "$MNT/tree" "$MNT/Müll"
 i=0
@@ -22,14 +30,14 @@ for name in "${names[@]}"; do
     cp -- "$WORK/content" "$WORK/content-$i"
     cp -- "$WORK/content" "$MNT/tree/$name"
     cp -- "$WORK/content" "$MNT/inbox/$name"
+    await "$PATIENCE_S" exists "$MNT/$(published_name "$name")"
 done
 check() {
     local i=0 name
     for name in "${names[@]}"; do
         i=$((i + 1))
         same "$WORK/content-$i" "$MNT/tree/$name"
-        published "$MNT/$name"
-        same "$WORK/content-$i" "$MNT/$name"
+        same "$WORK/content-$i" "$MNT/$(published_name "$name")"
     done
     cmp <(printf '%s\0' "${names[@]}" | sort -z) <(find "$MNT/tree" -mindepth 1 -printf '%f\0' | sort -z) ||
         fail "the folder lists other names"
