@@ -3,15 +3,15 @@
  *
  *   http://nas:8080/?film=Series/1.mkv&link=UNTIL-SIGNATURE-ID
  *
- * UNTIL is in seconds since 1970. ID says which file it is (fs/web/file_id.h), and `film` where it
- * was when the link was made.
+ * UNTIL is in seconds since 1970. ID says which file it is (fs/web/linked_file.h), and `film` where
+ * it was when the link was made.
  *
  * Threads: any. */
 #ifndef VS_FS_WEB_FILM_LINK_H
 #define VS_FS_WEB_FILM_LINK_H
 
 #include "common/crypt/secret.h"
-#include "fs/web/file_id.h"
+#include "fs/web/linked_file.h"
 
 #define FILM_LINK_S_MAX INT64_C(31622400) /* 366 days */
 /* room for a link with a path of 4095 bytes, each as %XX, and a NUL */

@@ -11,8 +11,20 @@
 #define VS_FS_WEB_LINKED_FILE_H
 
 #include "fs/web/catalog.h"
-#include "fs/web/file_id.h"
 #include "fs/web/web_path.h"
+
+/* An id tells one file of a library from all others, whatever its name is:
+ *
+ *   INODE-CREATED            the file, also after its content has changed
+ *   INODE-CREATED-VERSION    the file with this content
+ *
+ * A restore of the metadata can give an inode number to another file, but not its creation time.
+ * The version matters because cp(1) over a file keeps both. */
+#define FILE_ID_BYTES 72
+
+/* Get the id of a regular file, whose descriptor may have O_PATH. The thread needs read permission.
+ * -EBUSY: it is being written, so it has no version; -EISDIR; -EACCES. */
+int file_id_get(int fd, bool with_version, char ret[FILE_ID_BYTES]);
 
 struct linked_file {
     char id[FILE_ID_BYTES];            /* "": there is no link */

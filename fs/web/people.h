@@ -6,7 +6,7 @@
  *   GET  /api/me                      who asks, and what they may do
  *   POST /sign-in                     {"name": ..., "password": ...}; the answer has a cookie
  *                                     With "new_password", it also changes the password.
- *                                     "page" and "confirm": see fs/web/confirmation.c
+ *                                     "page" and "confirm": see people_confirm()
  *   POST /sign-out                    ends this session
  *   POST /api/link?path=&valid=7d     a link that plays this film without sign-in
  *   POST /api/stream-link?path=       a link to the file for another player

@@ -66,7 +66,7 @@ void people_cookie_name(const struct http_req *q, char ret[PEOPLE_COOKIE_BYTES])
 /* Read the key of the session from the cookie. False: there is none. */
 bool people_session_key(const struct http_req *q, uint8_t ret[SESSION_KEY_BYTES]);
 
-/* Make a new key that of a session of the page (fs/web/confirmation.c). */
+/* Make a new key that of a session of the page, which people_confirm() asks for the password. */
 void people_mark_page_session(uint8_t key[SESSION_KEY_BYTES]);
 
 enum link_kind { LINK_SHARE, LINK_STREAM };

@@ -150,8 +150,8 @@ static int compare_names(const void *a, const void *b)
     return name_order(a, b);
 }
 
-/* `video` is the path by which the caller knows it. */
-static struct vs_json *subtitles_json(const char *video, struct search *s, bool is_user)
+/* `asked_path` is the path by which the caller knows the video. */
+static struct vs_json *subtitles_json(const char *asked_path, struct search *s, bool is_user)
 {
     struct vs_json *all = vs_json_array();
 
@@ -164,7 +164,7 @@ static struct vs_json *subtitles_json(const char *video, struct search *s, bool 
 
         for (size_t n = 0; n < s->longer.count; n++)
             is_offered = is_offered && !sidecar_matches(s->longer.v[n], name);
-        if (!is_offered || !sidecar_follow(s->name, video, name, path, sizeof(path)))
+        if (!is_offered || !sidecar_follow(s->name, asked_path, name, path, sizeof(path)))
             continue;
         /* The tags, behind one character that stands in for the video's name. */
         sidecar_language(name + sidecar_stem_bytes(s->name) - 1, language);
