@@ -91,7 +91,7 @@ class Year:
             if planned or quarter == 3:
                 home.check()
         if home.day == self.camera_days[-1]:  # Its last frames would only slow down each mirror run.
-            home.must('vstackfs', 'export', '--move', activities.CAMERA, activities.OUTSIDE)
+            home.must('vstackfs', 'export', '--move', '--yes', activities.CAMERA, activities.OUTSIDE)
         home.run_mirror()
         home.day += 1
 
