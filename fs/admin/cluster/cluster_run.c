@@ -5,7 +5,6 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/http/identity.h"
 #include "common/os/dir.h"
 #include "fs/admin/cluster/cluster_mounts.h"
 #include "fs/admin/cluster/cluster_new.h"
@@ -153,60 +152,6 @@ static int check_moved(const struct cluster_run *c, char *why)
     return -ESTALE;
 }
 
-/* ---- TLS or plain HTTP ---- */
-
-/* Returns 1 if a daemon or a mount of the cluster runs, 0 if none does, or a negative errno. */
-static int run_is_running(struct cluster_run *c, char *why)
-{
-    pid_t mounts[CLUSTER_MOUNTS_MAX];
-    int r = cluster_mounts_all(c->dir, mounts) > 0;
-
-    for (unsigned i = 0; r == 0 && i < c->count; i++)
-        r = cluster_proc_runs(&c->procs[i], why);
-    return r;
-}
-
-static void member_set_scheme(struct cluster_member *m, bool tls)
-{
-    const char *host = http_origin_host(m->url);
-    char url[sizeof(m->url)];
-
-    if (host == NULL) /* It has never started. */
-        return;
-    snprintf(url, sizeof(url), "%s://%s", tls ? "https" : "http", host);
-    memcpy(m->url, url, sizeof(url));
-}
-
-/* All members must use the same protocol, so it changes only while none runs. The change is saved
- * with the addresses, before the first one starts. */
-static int run_choose_protocol(struct cluster_run *c, bool wants_tls, char *why)
-{
-    bool tls = c->file.tls[0] != '\0';
-
-    if (tls != wants_tls) {
-        const int running = run_is_running(c, why);
-
-        if (running < 0)
-            return running;
-        if (running == 0)
-            tls = wants_tls;
-    }
-    for (unsigned i = 0; i < c->count; i++)
-        member_set_scheme(c->procs[i].member, tls);
-    if (tls)
-        return cluster_tls_make(c, why);
-    c->file.tls[0] = '\0';
-    return 0;
-}
-
-/* A certificate may have expired, or be missing: `up` replaces it, and `down` does not need it. */
-static int run_load_identity(const struct cluster_run *c, char *why)
-{
-    if (c->file.tls[0] == '\0' || access(c->file.tls, F_OK) < 0)
-        return 0;
-    return http_identity_load(c->file.tls, NULL, why);
-}
-
 static int run_open(struct cluster_run *c, const struct cluster_run_new *fresh, char *why)
 {
     /* This comes first, so that no lock file is made in a wrong directory. */
@@ -226,7 +171,7 @@ static int run_open(struct cluster_run *c, const struct cluster_run_new *fresh, 
     if (r < 0)
         return r;
     cluster_run_list(c);
-    return fresh != NULL ? run_choose_protocol(c, fresh->tls, why) : run_load_identity(c, why);
+    return fresh != NULL ? cluster_tls_choose(c, fresh->tls, why) : cluster_tls_load(c, why);
 }
 
 static bool is_directory(const char *path)

@@ -16,12 +16,14 @@
 #include "common/cluster/x509.h"
 #include "common/os/conf.h"
 #include "common/os/text_file.h"
+#include "fs/admin/cluster/cluster_mounts.h"
 #include "fs/admin/setup/enroll.h"
 #include "fs/admin/support/command.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define OWNER_S      600 /* life of the certificate with which a command revokes */
 #define VALID_S_MAX  (INT64_C(3650) * 86400)
@@ -74,6 +76,57 @@ int cluster_tls_make(struct cluster_run *c, char why[VS_WHY_BYTES])
     if (r == 0)
         snprintf(c->file.tls, sizeof(c->file.tls), "%.*s", (int)sizeof(c->file.tls) - 1, folder);
     return r;
+}
+
+/* ---- TLS or plain HTTP ---- */
+
+/* Returns 1 if a daemon or a mount of the cluster runs, 0 if none does, or a negative errno. */
+static int is_running(struct cluster_run *c, char *why)
+{
+    pid_t mounts[CLUSTER_MOUNTS_MAX];
+    int r = cluster_mounts_all(c->dir, mounts) > 0;
+
+    for (unsigned i = 0; r == 0 && i < c->count; i++)
+        r = cluster_proc_runs(&c->procs[i], why);
+    return r;
+}
+
+static void member_set_scheme(struct cluster_member *m, bool tls)
+{
+    const char *host = http_origin_host(m->url);
+    char url[sizeof(m->url)];
+
+    if (host == NULL) /* It has never started. */
+        return;
+    snprintf(url, sizeof(url), "%s://%s", tls ? "https" : "http", host);
+    memcpy(m->url, url, sizeof(url));
+}
+
+int cluster_tls_choose(struct cluster_run *c, bool wants_tls, char why[VS_WHY_BYTES])
+{
+    bool tls = c->file.tls[0] != '\0';
+
+    if (tls != wants_tls) {
+        const int running = is_running(c, why);
+
+        if (running < 0)
+            return running;
+        if (running == 0)
+            tls = wants_tls;
+    }
+    for (unsigned i = 0; i < c->count; i++)
+        member_set_scheme(c->procs[i].member, tls);
+    if (tls)
+        return cluster_tls_make(c, why);
+    c->file.tls[0] = '\0';
+    return 0;
+}
+
+int cluster_tls_load(const struct cluster_run *c, char why[VS_WHY_BYTES])
+{
+    if (c->file.tls[0] == '\0' || access(c->file.tls, F_OK) < 0)
+        return 0;
+    return http_identity_load(c->file.tls, NULL, why);
 }
 
 /* ---- the command: its options ---- */

@@ -13,6 +13,14 @@
  * cluster may have been off until they had ended. */
 int cluster_tls_make(struct cluster_run *c, char why[VS_WHY_BYTES]);
 
+/* Switch to TLS or to plain HTTP, unless a member runs: all must use the same protocol. The caller
+ * saves cluster.json before it starts one. With TLS this includes cluster_tls_make(). */
+int cluster_tls_choose(struct cluster_run *c, bool wants_tls, char why[VS_WHY_BYTES]);
+
+/* Use the certificate of cluster.json in this process. It may have expired, or be missing: `up`
+ * replaces it, and `down` does not need it. */
+int cluster_tls_load(const struct cluster_run *c, char why[VS_WHY_BYTES]);
+
 /* Write the folder with the certificates of a member, such as "node/n3", to `folder`; make them if
  * there are none yet. */
 int cluster_tls_member(const struct cluster_run *c, const char *name,
