@@ -195,7 +195,7 @@ view_metrics() {
 }
 # The page of a replica advises for a cluster on several machines.
 view_page() {
-    DATA=$DATA answers "$1" 0 bash -c "$(declare -f curl)"'; curl -sf "$1"' - "$(jq -r '.metas[0].url' "$DATA/cluster.json")/verdict" && ADVICE='' has_verdict "$1"
+    DATA=$DATA answers "$1" 0 bash -c "$(declare -f curl); curl -sf \"\$1\"" - "$(jq -r '.metas[0].url' "$DATA/cluster.json")/verdict" && ADVICE='' has_verdict "$1"
 }
 
 # all_show VIEW...: they are awaited at the same time, because each may take seconds.
