@@ -411,8 +411,9 @@ class Cluster(Machine):
             members = self.members()
             owner = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             owner.load_cert_chain(members['tls'] + '/own.crt', members['tls'] + '/own.key')
-            owner.check_hostname, owner.verify_mode = False, ssl.CERT_NONE  # Its certificates follow the shifted clock.
-            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health', context=owner)) for meta in members['metas']]
+            owner.check_hostname, owner.verify_mode = False, ssl.CERT_NONE  # The replicas have a shifted clock.
+            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health', context=owner))
+                       for meta in members['metas']]
             return all(health['format'] == health['max_format'] for health in healths)
 
     def stop(self):

@@ -17,7 +17,7 @@ too_long() {
 }
 
 vs_mount
-cd "$MNT"
+cd "$MNT" || exit
 
 echo "== depth"
 deepest=$(repeat 256 d)

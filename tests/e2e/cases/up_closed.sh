@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../trash_lib.sh"
 need_root "a second user"
 
-as_stranger() { setpriv --reuid $NOBODY --regid $NOBODY --clear-groups "$@"; }
+as_stranger() { setpriv --reuid "$NOBODY" --regid "$NOBODY" --clear-groups "$@"; }
 
 # The statuses that another user gets for the names and the fragments, by HTTP and by HTTPS.
 statuses() {
@@ -24,7 +24,7 @@ is_closed() {
 works() {
     same "$WORK/video" "$MNT/video"
     cp "$WORK/video" "$MNT/$1"
-    cl_stored_as "$MNT/$1" "$scheme"
+    cl_stored_as "$MNT/$1" rs:3+2
 }
 
 make_bytes "$WORK/video" 300000
@@ -39,8 +39,7 @@ vs_refused 'exclude each other' up --dir "$DATA" --tls --trust-local-users
 cl_up --trust-local-users
 is_open
 cp "$WORK/video" "$MNT/video"
-scheme=rs:3+2
-cl_stored_as "$MNT/video" $scheme
+cl_stored_as "$MNT/video" rs:3+2
 cl_kill9 n1
 vs_refused "trusts every local user.*vstackfs down --dir $DATA" up --dir "$DATA" --tls
 cl_daemons
