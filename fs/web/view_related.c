@@ -157,17 +157,17 @@ static struct vs_json *subtitles_json(const char *asked_path, struct search *s, 
 
     qsort(s->subtitles.v, s->subtitles.count, NAME_BYTES, compare_names);
     for (size_t i = 0; i < s->subtitles.count; i++) {
-        const char *name = s->subtitles.v[i];
+        const char *sidecar = s->subtitles.v[i];
         char path[WEB_PATH_BYTES], language[SIDECAR_LANGUAGE_BYTES];
-        bool is_offered = is_user || sidecar_matches_strictly(s->name, name);
+        bool is_offered = is_user || sidecar_matches_strictly(s->name, sidecar);
         struct vs_json *j;
 
         for (size_t n = 0; n < s->longer.count; n++)
-            is_offered = is_offered && !sidecar_matches(s->longer.v[n], name);
-        if (!is_offered || !sidecar_follow(s->name, asked_path, name, path, sizeof(path)))
+            is_offered = is_offered && !sidecar_matches(s->longer.v[n], sidecar);
+        if (!is_offered || !sidecar_follow(s->name, asked_path, sidecar, path, sizeof(path)))
             continue;
         /* The tags, behind one character that stands in for the video's name. */
-        sidecar_language(name + sidecar_stem_bytes(s->name) - 1, language);
+        sidecar_language(sidecar + sidecar_stem_bytes(s->name) - 1, language);
         j = file_json(path);
         vs_json_set_text(j, "language", language);
         vs_json_add(all, j);
