@@ -60,14 +60,15 @@ mkdir -p "card/$(repeat 255 c)"
 too_long mv inbox/card inbox/trip/
 
 echo "== import"
-mkdir -p "$WORK/source/$(repeat 256 s)" imported
-echo fits >"$WORK/source/$(repeat 255 s)/file"
-echo left >"$WORK/source/$(repeat 256 s)/file"
+target=$(repeat 254 i)
+mkdir -p "$WORK/source/a/b/c"
+echo fits >"$WORK/source/a/b/file"
+echo left >"$WORK/source/a/b/c/file"
 for option in --dry-run --move; do
-    refute "$VSTACKFS" import $option "$WORK/source" imported >"$WORK/output"
-    finds "$(repeat 256 s): left: .*too deep" "$WORK/output"
+    refute "$VSTACKFS" import $option "$WORK/source" "$target" >"$WORK/output"
+    finds "a/b/c: left: .*too deep" "$WORK/output"
 done
-equal "imported and left" "$(cat "imported/$(repeat 255 s)/file" "$WORK/source/$(repeat 256 s)/file" | xargs)" "fits left"
+equal "imported and left" "$(cat "$target/a/b/file" "$WORK/source/a/b/c/file" | xargs)" "fits left"
 cd /
 vs_umount
 
