@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -23,6 +23,8 @@
 # raised.tar.xz is a data directory whose nodes have version 3 of store.id.
 # lineage.tar.xz has only nodes, with two histories; the later one was salvaged from the other, and its clock was behind.
 # runs.tar.xz is a data directory that was rolled back, and whose nodes have both histories; its manifest is the tree after the merge.
+# locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.
+# damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -384,8 +386,57 @@ make_retries() {
     tar -C "$CASE_DIR" --sort=name --sparse -cf - retries | xz -9 >"$OUT/retries.tar.xz"
 }
 
+make_locks() {
+    local other=$CASE_DIR/other holders=() frozen
+    hold_lock() { # FILE SIGN
+        flock --no-fork "$1" sh -c "touch '$2' && exec sleep $PATIENCE_S" &
+        holders+=($!)
+        await "$PATIENCE_S" test -e "$2"
+    }
+    cl_up
+    cl_mount "$other" -o lease=3
+    lines 1 2000 >"$MNT/long.ts"
+    hold_lock "$MNT/long.ts" "$WORK/first"
+    echo "written under a lock" >"$MNT/tvshow.nfo"
+    describe locks
+    frozen=$(vs_worker_pid "$(cl_mount_pid "$MNT")")
+    kill -STOP "$frozen"
+    hold_lock "$other/long.ts" "$WORK/second"
+    # shellcheck disable=SC2046
+    kill -KILL $(our_pids) $(our_node_pids) "${holders[@]}"
+    umount -l "$MNT" "$other" 2>/dev/null || : # The guard of a mount may have been faster.
+    tar -C "$CASE_DIR" --sort=name --sparse --exclude='reserve.*' -cf - locks | xz -9 >"$OUT/locks.tar.xz"
+}
+
+make_damaged() {
+    local video
+    video=$(make_video mkv small)
+    VSTACK_TRASH_DAYS=3650 vs_mount
+    lines 1 20000 >"$MNT/long.ts"
+    vs_umount
+    "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n2" 200000
+    vs_mount
+    for _ in found clean; do reported vs scrub --wait --mount "$MNT"; done
+    rm -rf "$CASE_DIR/mirror"
+    mkdir "$CASE_DIR/mirror"
+    cp "$video" "$MNT/wedding.mkv"
+    touch -d 2020-02-02 "$MNT/wedding.mkv"
+    described
+    vs mirror "$MNT" "$CASE_DIR/mirror"
+    sha256sum <"$video" >"$OUT/damaged.sum"
+    lines 1 3000 >"$MNT/wedding.mkv"
+    await "$PATIENCE_S" status_is .trash.alarm_files 1
+    exec 7>>"$MNT/long.ts"
+    vs mirror "$MNT" "$CASE_DIR/mirror" || equal "exit status during an alarm" $? 1
+    exec 7>&-
+    describe damaged
+    vs_umount
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - damaged mirror | xz -9 >"$OUT/damaged.tar.xz"
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

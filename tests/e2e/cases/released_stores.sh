@@ -344,6 +344,46 @@ for released in "$ROOT"/tests/released/*/retries.tar.xz; do
     rm -rf "$DATA"
 done
 
+# A lock is still held by its dead mount, and ends with that mount's lease.
+for released in "$ROOT"/tests/released/*/locks.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/locks
+    move_here
+    cl_daemons
+    cl_mount "$MNT" -o lease=600
+    refute flock -n "$MNT/long.ts" true
+    vs umount "$MNT"
+    cl_mount "$MNT" -o lease=3
+    flock -w "$PATIENCE_S" "$MNT/long.ts" true
+    write_to_it
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs umount "$MNT"
+    cl_down
+    rm -rf "$DATA"
+done
+
+# The disks and the mirror each know which version of a video is damaged, and the nodes know when they were scrubbed.
+for released in "$ROOT"/tests/released/*/damaged.tar.xz; do
+    echo "== $released"
+    tar -C "$CASE_DIR" --xattrs -xf "$released"
+    DATA=$CASE_DIR/damaged
+    "$ROOT/node/directory/vstack-extract.py" --to "$CASE_DIR/extracted" "$DATA"/nodes/* >"$CASE_DIR/said"
+    sha256sum <"$CASE_DIR/extracted/wedding.mkv" | cmp - "${released%.tar.xz}.sum"
+    mounted_s=$EPOCHSECONDS
+    vs_mount --scrub-period 3650d
+    await "$PATIENCE_S" status_is "[.nodes[] | .verified_s > 0 and .verified_s < $mounted_s] | all" true
+    same "$MNT/long.ts" "$MNT/.vstack/snapshots/now/long.ts"
+    tree | diff "${released%.tar.xz}.manifest" -
+    vs_umount
+    rm -rf "$DATA"
+    vs_mount
+    vs mirror --restore "$CASE_DIR/mirror" "$MNT" >"$CASE_DIR/said"
+    sha256sum <"$MNT/wedding.mkv" | cmp - "${released%.tar.xz}.sum"
+    vs_umount
+    rm -rf "$DATA" "$CASE_DIR"/{mirror,extracted}
+done
+
 # A bucket opens with its data directory, and without. Its film has a probe chunk.
 export AWS_ACCESS_KEY_ID=testkey AWS_SECRET_ACCESS_KEY=testsecret
 bucket_is_whole() { # MANIFEST
