@@ -266,13 +266,16 @@ part_cluster() {
 
     say "a cluster with the settings of the examples"
     for i in 1 2 3; do
-        sed "s|:7101$|:710$i|; s|/meta-1$|/meta-$i|" $examples/meta.conf >/etc/vstack/meta-$i.conf
+        sed "s|:7101$|:710$i|; s|/meta-1\>|/meta-$i|" $examples/meta.conf >/etc/vstack/meta-$i.conf
         units+=("vstack-meta@$i")
     done
     for i in 1 2 3 4 5; do
-        sed "s|:7001$|:700$i|; s|/n1$|/n$i|" $examples/node.conf >/etc/vstack/node-n$i.conf
+        sed "s|:7001$|:700$i|; s|/n1$|/n$i|; s|/node-n1 |/node-n$i |" $examples/node.conf >/etc/vstack/node-n$i.conf
         units+=("vstack-node@n$i")
     done
+    vstackfs cluster init /etc/vstack/ca
+    for i in meta/{1..3} node/n{1..5} client/local; do vstackfs cluster member /etc/vstack/ca "$i"; done
+    chown -R vstack /etc/vstack/ca
     cp $examples/cluster.json /etc/vstack/
     sed -i 's|^OPTIONS=.*|OPTIONS=--cluster /etc/vstack/cluster.json|; s|^DATA=.*|&/mount|' /etc/vstack/mount.conf
     systemctl enable --now "${units[@]}"
