@@ -34,8 +34,9 @@ groups:
           summary: "Metadata replica {{ $labels.replica }} does not respond"
           action: Start vstack-meta there again; all goes on while a majority of the replicas is up
 
+      # The verdict leaves out lost chunks that only the trash has used.
       - alert: VstackChunksLost
-        expr: vstack_mount_chunks_lost > 0
+        expr: vstack_mount_chunks_lost > 0 and ignoring (state) vstack_mount_verdict{state="lost"} == 1
         for: 2m
         labels: { severity: critical }
         annotations:

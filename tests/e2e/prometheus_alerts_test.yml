@@ -10,7 +10,7 @@ tests:
       - { series: 'vstack_mount_verdict{state="lost"}', values: 0x200 }
       - { series: vstack_mount_metadata_up, values: 1x200 }
       - { series: 'vstack_mount_replica_up{replica="1"}', values: 1x200 }
-      - { series: vstack_mount_chunks_lost, values: 0x200 }
+      - { series: vstack_mount_chunks_lost, values: 2x200 } # of the trash
       - { series: vstack_mount_chunks_at_risk, values: 0x50 7x50 0x100 }
       - { series: 'vstack_mount_store_up{store="n1"}', values: 1x200 }
       - { series: 'vstack_mount_stores{state="draining"}', values: 1x200 }
@@ -37,6 +37,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'vstack_mount_verdict{state="ok"}', values: 0x200 }
+      - { series: 'vstack_mount_verdict{state="lost"}', values: 1x200 }
       - { series: vstack_mount_metadata_up, values: 0x200 }
       - { series: 'vstack_mount_replica_up{replica="2"}', values: 0x200 }
       - { series: vstack_mount_chunks_lost, values: 3x200 }
