@@ -139,3 +139,16 @@ int replacement_prepare(int fd, int replaced)
     }
     return r < 0 ? r : write_acl(fd, &wanted);
 }
+
+int replacement_admit_like(int fd, int folder)
+{
+    struct permissions wanted;
+    const int r = permissions_read(folder, &wanted);
+
+    if (r < 0)
+        return r;
+    if (fchown(fd, (uid_t)-1, wanted.gid) < 0)
+        return errno == EPERM ? 0 : -errno;
+    set_mode(&wanted, wanted.mode | S_IRWXU);
+    return write_acl(fd, &wanted);
+}

@@ -30,5 +30,8 @@ void replacement_decide(const struct permissions *file, const struct permissions
 /* Give them to the open regular file `fd`, as the caller of this thread. `replaced` may have
  * O_PATH. -EPERM: they must change, and the caller does not own the file. */
 int replacement_prepare(int fd, int replaced);
+/* Give the caller's open directory `fd`, which admits nobody else, the group and ACL of `folder`.
+ * It stays as it is if the caller is not in that group. */
+int replacement_admit_like(int fd, int folder);
 
 #endif

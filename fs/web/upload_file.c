@@ -89,29 +89,30 @@ static int folder_open(const struct web_upload_place *p)
     return web_open(p->web, path, O_PATH | O_DIRECTORY);
 }
 
-/* Limit the mode of a new folder in `above`, so that it shows an upload to nobody who cannot see
- * its destination: the first `len` bytes of the path. */
-static mode_t limit_to_destination(const struct web_upload_place *p, size_t len, int above,
-                                   mode_t mode)
+/* Make a folder in `above` that shows an upload to nobody who cannot see its destination, which is
+ * the first `len` bytes of the path. It admits all others, or the inbox would take it for a private
+ * folder. */
+static int folder_make_one(const struct web_upload_place *p, size_t len, int above,
+                           const char *name, mode_t mode)
 {
-    const mode_t public = S_IROTH | S_IXOTH, for_group = S_IRGRP | S_IXGRP;
+    const mode_t public = S_IROTH | S_IXOTH;
+    VS_AUTO_FD int destination = -1, made = -1;
     char path[WEB_PATH_BYTES];
-    VS_AUTO_FD int fd = -1;
-    struct stat destination, parent;
-    gid_t gid;
+    struct stat st;
+    bool is_public;
 
     snprintf(path, sizeof(path), "%.*s", (int)len, p->path);
-    fd = web_open(p->web, path, O_PATH | O_DIRECTORY);
-    if (fd == -ENOENT || fd == -ENOTDIR)
-        return mode;
-    if (fd < 0 || fstat(fd, &destination) < 0 || fstat(above, &parent) < 0)
-        return mode & S_IRWXU;
-    if ((destination.st_mode & public) == public)
-        return mode;
-    gid = (parent.st_mode & S_ISGID) != 0 ? parent.st_gid : caller_ids()->gid;
-    if (gid == destination.st_gid && (destination.st_mode & for_group) == for_group)
-        return mode & (S_IRWXU | S_IRWXG);
-    return mode & S_IRWXU;
+    destination = web_open(p->web, path, O_PATH | O_DIRECTORY);
+    if (destination >= 0)
+        is_public = fstat(destination, &st) == 0 && (st.st_mode & public) == public;
+    else
+        is_public = destination == -ENOENT || destination == -ENOTDIR;
+    if (mkdirat(above, name, is_public ? mode : mode & S_IRWXU) < 0)
+        return errno == EEXIST ? 0 : -errno;
+    if (is_public || destination < 0)
+        return 0;
+    made = web_open_no_links(above, name, O_RDONLY | O_DIRECTORY);
+    return made < 0 ? made : replacement_admit_like(made, destination);
 }
 
 /* Like folder_open(), and make the folders that are missing. */
@@ -134,11 +135,9 @@ static int folder_make(const struct web_upload_place *p, mode_t mode)
             continue;
         if (caller_check_file(above, W_OK | X_OK) < 0)
             return -EACCES;
-        if (mkdirat(above, name, limit_to_destination(p, (size_t)(slash - p->path), above, mode)) <
-                0 &&
-            errno != EEXIST)
-            return -errno;
-        dir = web_open_no_links(above, name, O_PATH | O_DIRECTORY);
+        dir = folder_make_one(p, (size_t)(slash - p->path), above, name, mode);
+        if (dir == 0)
+            dir = web_open_no_links(above, name, O_PATH | O_DIRECTORY);
     }
     return dir;
 }

@@ -50,4 +50,5 @@ refute as_nobody ls "$MNT/inbox/Closed"
 refute as_nobody cat "$MNT/inbox/Closed/Diary/a.txt.$id.part"
 equal "its place" "$(post "/upload/$id?offset=0" new | jq -r .path)" Closed/Diary/a.txt
 equal "the folders" "$(stat -c '%U %a' "$MNT"/Closed{,/Diary} | xargs)" "man 750 root 755"
+equal "its mode" "$(stat -c %a "$MNT/Closed/Diary/a.txt")" 644
 echo ok
