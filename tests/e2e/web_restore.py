@@ -30,11 +30,13 @@ def restore(b, *paths):
 
 def overwritten(b):
     b.open(f"{URL}#trash")
+    restore(b, "Family/v0.mp4")
+    shows(b, "#notice", "Restored “Family/v0.mp4”. The damaged version is now “Family/v0 (2).mp4”.")
     restore(b, "Family/v1.mp4")
     form_opens(b, "“Family/v1.mp4” exists")
     b.keys(ESCAPE)
     shows(b, "#notice", "Nothing was restored.")
-    check("the question has changed the folder", "", len(os.listdir(MNT / "Family")) == 3)
+    check("the question has changed the folder", "", len(os.listdir(MNT / "Family")) == 5)
     restore(b, "Family/v1.mp4")
     answer(b, "exists", "keep")
     shows(b, "#notice", "Both versions were kept; the restored one is “Family/v1 (2).mp4”.")

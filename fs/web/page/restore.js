@@ -1,4 +1,5 @@
 // Restores from the trash. If a name is taken, it first asks whether to replace that file or to keep both.
+// A file that the library has judged damaged gets a numbered name without a question.
 import { messageOf, post, showForm } from "./forms.js";
 import { encodePath, readable } from "./path.js";
 import { count, make } from "./text.js";
@@ -6,7 +7,7 @@ import { exactPath } from "./versions.js";
 
 /** @typedef {import("./versions.js").Change} Change */
 /** @typedef {{path: string, ids?: [number, number]}} Target `ids` are the first and the last entry of the trash to use. */
-/** @typedef {{restored: string[], replaced: string[], renamed: string[], failed: Change[]}} Outcome */
+/** @typedef {{restored: string[], replaced: string[], renamed: string[], damaged: string[], failed: Change[]}} Outcome */
 
 const quoted = (/** @type {string} */ path) => `“${readable(path)}”`;
 
@@ -34,7 +35,7 @@ async function askAboutConflicts(paths) {
   const option = (/** @type {string[]} */ [value, title, note]) => make("li", {}, make("label", { className: "choice" },
     make("input", { type: "radio", name: "conflict", value, required: true }), make("b", { textContent: title }), make("span", { className: "note", textContent: note })));
   const list = make("ul", { className: "choices" },
-    option(["replace", "Replace", "The restored version gets the name, and the present one moves to the trash. Choose this if the present one is damaged."]),
+    option(["replace", "Replace", "The restored version gets the name, and the present one moves to the trash."]),
     option(["keep", "Keep both", "The present version keeps the name. The restored one gets a number, such as “(2)”."]));
   let choice = "";
   await showForm({ title: paths.length === 1 ? `${quoted(paths[0])} exists` : `${paths.length} of these files exist`, verb: "Restore",
@@ -63,16 +64,19 @@ async function restoreOne(target, toReplace, outcome) {
     if (change.name_taken && !change.error) await settleName(target.path, path, toReplace, outcome);
     else if (change.name_taken && path.startsWith(`${target.path}/`)) await restoreOne({ ...target, path }, toReplace, outcome);
     else if (change.error) outcome.failed.push(change);
+    else if (change.action === "rename") outcome.damaged.push(path);
   }
 }
 
 /** @param {Outcome} outcome */
-function describe({ restored, replaced, renamed, failed }) {
+function describe({ restored, replaced, renamed, damaged, failed }) {
   return [
     restored.length && `Restored ${restored.length === 1 ? quoted(restored[0]) : count(restored.length, "item")}.`,
     replaced.length && `This replaced ${count(replaced.length, "file")}.`,
     renamed.length === 1 && `Both versions were kept; the restored one is ${quoted(renamed[0])}.`,
     renamed.length > 1 && `Both versions of ${renamed.length} files were kept; the restored ones have names such as ${quoted(renamed[0])}.`,
+    damaged.length === 1 && `The damaged version is now ${quoted(damaged[0])}.`,
+    damaged.length > 1 && `${damaged.length} damaged versions now have names such as ${quoted(damaged[0])}.`,
     failed.length && `${count(failed.length, "item")} could not be restored. ${readable(exactPath(failed[0]))}: ${failed[0].error}`,
   ].filter(Boolean).join(" ");
 }
@@ -85,7 +89,7 @@ export async function restore(targets) {
   if (!choice) return "Nothing was restored.";
   const toReplace = choice === "replace" ? conflicts : new Set();
   /** @type {Outcome} */
-  const outcome = { restored: [], replaced: [], renamed: [], failed: [] };
+  const outcome = { restored: [], replaced: [], renamed: [], damaged: [], failed: [] };
   for (const target of targets) {
     const failures = outcome.failed.length;
     await restoreOne(target, toReplace, outcome);
