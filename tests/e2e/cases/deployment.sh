@@ -71,6 +71,7 @@ for name in beta gamma delta; do
     dp_power_on $name
 done
 for node in beta/3 beta/4 gamma/5 gamma/6; do dp_on "${node%/*}" systemctl start "vstack-node@n${node#*/}"; done
+sed -i 's/^\$ vstackfs recover /&--yes /' "$WORK/DEPLOYMENT.md" # The test has no terminal.
 dp_typed beta "## Recover from the loss of the metadata"
 for name in beta gamma delta; do
     dp_await_mount $name
