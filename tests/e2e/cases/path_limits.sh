@@ -60,6 +60,7 @@ mkdir -p "card/$(repeat 255 c)"
 too_long mv inbox/card inbox/trip/
 
 echo "== import"
+redundant_storage
 target=$(repeat 254 i)
 mkdir -p "$WORK/source/a/b/c"
 echo fits >"$WORK/source/a/b/file"
