@@ -46,6 +46,16 @@ static bool getattr_told(struct inode *i, struct ns_attr *ret)
     return i->told.ino != 0 && (i->opens > 0 || i->ino == NS_INO_ROOT);
 }
 
+/* The same in place of an answer of the metadata. The holder of a file lock must not get a size
+ * that is known to be old. */
+static bool getattr_substitute(struct getattr *g, struct ns_attr *ret)
+{
+    if (!getattr_told(g->i, ret))
+        return false;
+    VS_LOCK_SCOPE(&g->i->lock);
+    return g->fs->lock_holders == 0 || ret->version >= g->i->version;
+}
+
 /* Say whether this directory was removed while a process has it open. The metadata does not have it
  * any more, so its last attributes are used. */
 static bool getattr_removed(struct inode *i, struct ns_attr *ret)
@@ -61,7 +71,7 @@ static void getattr_late(struct vs_job *job)
     struct getattr *g = vs_container_of(job, struct getattr, late);
     struct ns_attr told;
 
-    if (getattr_told(g->i, &told) && !atomic_exchange(&g->answered, true))
+    if (getattr_substitute(g, &told) && !atomic_exchange(&g->answered, true))
         fuse_reply_attributes(g->req, g->since, g->nodeid, &told);
     getattr_end(g);
 }
@@ -89,7 +99,7 @@ static void getattr_done(struct meta_req *m)
     if (!atomic_exchange(&g->answered, true)) {
         if (m->status == 0)
             fuse_reply_attributes(g->req, g->since, g->nodeid, &m->attr);
-        else if ((m->status == -VS_EDOWN && getattr_told(g->i, &told)) ||
+        else if ((m->status == -VS_EDOWN && getattr_substitute(g, &told)) ||
                  (m->status == -ENOENT && getattr_removed(g->i, &told)))
             fuse_reply_attributes(g->req, g->since, g->nodeid, &told);
         else

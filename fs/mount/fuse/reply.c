@@ -304,6 +304,15 @@ static void xattrs_note(struct inode *i, const struct ns_attr *attr)
     i->no_xattrs = S_ISREG(attr->mode) && (attr->flags & NS_F_XATTRS) == 0 && !i->xattrs_set;
 }
 
+/* See inode->is_attr_uncached. Call this before cache_guard_inode(), which then knows each change
+ * for which the change feed has invalidated nothing. */
+static bool attr_stays_uncached(const struct vsfs *fs, struct inode *i)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    i->is_attr_uncached &= fs->lock_holders > 0;
+    return i->is_attr_uncached;
+}
+
 /* Update the attributes of a file that is being written. Returns for how many seconds the kernel
  * may cache them. */
 static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent, uint64_t nodeid,
@@ -313,6 +322,8 @@ static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent
     wfile_getattr(i, attr);
     if (lost_name_is_pending(i)) /* Then the kernel ignores the attributes of this answer. */
         notify_attr(fs->notify, i->ino);
+    if (attr_stays_uncached(fs, i))
+        return 0;
     if (attr_is_old(i, attr) || dir_moving(fs, attr) || inode_is_inbox_node(nodeid) ||
         inode_moving(i) || inbox_has_dir(fs->inbox, parent) || inbox_has_dir(fs->inbox, nodeid) ||
         !cache_guard_inode(fs->guard, i->ino, since))

@@ -114,8 +114,8 @@ struct vsfs {
     /* this mount knows all changes up to this slot of the journal; 0 when there is none */
     _Atomic uint64_t feed_slot;
     struct mount_lease *lease; /* NULL unless `shared` */
-    /* programs here that hold an exclusive file lock (fs/mount/peers/lock_holders.h) */
-    _Atomic uint32_t exclusive_holders;
+    /* programs here that hold a file lock (fs/mount/peers/lock_holders.h), and an exclusive one */
+    _Atomic uint32_t lock_holders, exclusive_holders;
     _Atomic bool may_have_lost_locks; /* the lease has lapsed since they were last checked */
     /* a process that still holds a lost one, so that this mount can change nothing; 0: there is
      * none; -1: it is in another pid namespace */

@@ -86,17 +86,20 @@ static void invalidate_again(struct feed_follow *w)
 }
 
 /* Drop all cached data of an inode in this mount. `version` is its current version; 0 when
- * unknown. */
-static void drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64_t version)
+ * unknown. Returns whether the kernel has cached no attributes since an earlier change. */
+static bool drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64_t version)
 {
     struct inode *i = inode_find(w->fs->inodes, ino);
     struct content *old = NULL;
+    bool was_uncached;
 
     if (i == NULL)
-        return;
+        return false;
     pthread_mutex_lock(&i->lock);
+    was_uncached = i->is_attr_uncached;
     i->no_capability = i->no_xattrs = i->no_privs = false;
     if (what & FEED_CONTENT) {
+        i->is_attr_uncached = true;
         i->cached_version = 0;
         if (i->version < version)
             i->version = version;
@@ -108,6 +111,7 @@ static void drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64
     pthread_mutex_unlock(&i->lock);
     content_put(old);
     inode_put(w->fs->inodes, i);
+    return was_uncached;
 }
 
 static void apply_inode_change(struct feed_follow *w, const struct feed_change *c)
@@ -115,8 +119,8 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
     struct vsfs *fs = w->fs;
 
     cache_guard_note_inode(fs->guard, c->ino);
-    drop_inode(w, c->ino, c->what, c->version);
-    invalidate_attr(w, c->ino);
+    if (!drop_inode(w, c->ino, c->what, c->version) || c->what != FEED_ATTR)
+        invalidate_attr(w, c->ino);
     if (c->ino == NS_INO_ROOT && (c->what & FEED_XATTR) != 0)
         trash_keeper_note_query(fs->trash);
     if ((c->what & FEED_GONE) != 0 && (c->what & FEED_ATTR) != 0 && fs->lease != NULL)
@@ -177,7 +181,7 @@ static void invalidate_all(struct feed_follow *w, bool contents)
             orphan_relinked(fs, inos[n]);
         if (!w->names_short)
             note_names_dropped(w, inos[n]);
-        drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0);
+        (void)drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0);
         (void)notify_attr(fs->notify, inos[n]);
         if (contents)
             notify_pages(fs->notify, inos[n]);

@@ -58,7 +58,6 @@ struct lock_holders {
     pthread_mutex_t lock;
     pthread_cond_t idle; /* a holder is no longer busy */
     struct locked_node *nodes;
-    _Atomic unsigned count;
 };
 
 static int64_t now_ns(void)
@@ -98,7 +97,7 @@ static struct holder *holder_add(struct lock_holders *t, uint64_t id, const stru
     *h = *fields;
     h->node = node;
     vs_list_add_tail(&node->holders, &h->link);
-    t->count++;
+    t->fs->lock_holders++;
     t->fs->exclusive_holders += h->is_exclusive;
     vs_worker_wake(&t->sweeper, SWEEP_NS);
     return vs_take(&h);
@@ -111,7 +110,7 @@ static void holder_remove(struct lock_holders *t, struct holder *h)
         HASH_DEL(t->nodes, h->node);
         free(h->node);
     }
-    t->count--;
+    t->fs->lock_holders--;
     t->fs->exclusive_holders -= h->is_exclusive;
     handover_free(h->record);
     free(h);
@@ -173,7 +172,8 @@ static int holder_new(struct lock_holders *t, const struct lock_request *q, stru
         .is_new = true,
     };
 
-    if (t->count >= HOLDERS_MAX || handover_new(&fields.record, HANDOVER_LOCK, q->unique) < 0)
+    if (t->fs->lock_holders >= HOLDERS_MAX ||
+        handover_new(&fields.record, HANDOVER_LOCK, q->unique) < 0)
         return -ENOLCK;
     if (fields.record != NULL) {
         fields.record->target = q->ino;
@@ -415,7 +415,7 @@ bool lock_holders_note_close(struct lock_holders *t, const struct lock_close *c)
     bool releases = false;
     struct holder *h;
 
-    if (t->count == 0)
+    if (t->fs->lock_holders == 0)
         return false;
     VS_LOCK_SCOPE(&t->lock);
     node = node_find(t, c->node);
@@ -529,7 +529,7 @@ static void sweep(struct vs_worker *worker)
         holder_check_loss(t, h);
         holder_put(t, h, false);
     }
-    worker->pause_ns = t->count > 0 ? SWEEP_NS : VS_WORKER_NEVER;
+    worker->pause_ns = t->fs->lock_holders > 0 ? SWEEP_NS : VS_WORKER_NEVER;
 }
 
 /* ---- start and stop ---- */
@@ -583,7 +583,7 @@ void lock_holders_stop(struct lock_holders *t)
     if (t == NULL)
         return;
     vs_worker_stop(&t->sweeper);
-    if (t->count > 0)
+    if (t->fs->lock_holders > 0)
         (void)send_release(t->fs, 0, 0); /* If this fails, they end with the lease. */
     while (t->nodes != NULL)
         holder_remove(t, vs_list_first(&t->nodes->holders, struct holder, link));
