@@ -38,7 +38,7 @@ refute mv "$MNT/unwanted" "$MNT/count"
 equal "the counter" "$(flock "$OTHER/lock" cat "$OTHER/count")" other
 await "$PATIENCE_S" grep -q 'lock: another mount got the lock of process' "$MNT.data/vstackfs.log"
 release_lock() {
-    status_is '[.problems[].cause] == ["lock_lost"]' true
+    remedy_of lock_lost 'ps -fp [0-9]+$'
     exec 7<&-
 }
 cured_by lock_lost release_lock
