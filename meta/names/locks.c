@@ -4,7 +4,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "meta/model/file_lock.h"
+#include "meta/names/file_lock.h"
 
 #include <stdlib.h>
 #include <string.h>

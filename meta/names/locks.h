@@ -1,4 +1,4 @@
-/* locks: the advisory locks of a cluster's mounts (meta/model/file_lock.h), and the entry LOCK.
+/* locks: the advisory locks of a cluster's mounts (meta/names/file_lock.h), and the entry LOCK.
  *
  * Happy path: a LOCK sets or releases one range of one holder. It is refused with -EBUSY while a
  * live mount has a conflicting lock. With inode 0 it releases all locks of a mount.

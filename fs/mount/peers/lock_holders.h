@@ -19,7 +19,7 @@
 
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/vsfs.h"
-#include "meta/model/file_lock.h"
+#include "meta/names/file_lock.h"
 
 #include <sys/types.h>
 

@@ -5,23 +5,23 @@
 . "$(dirname "$0")/../mirror_lib.sh"
 
 usb=$WORK/usb fresh=$CASE_DIR/fresh
-video=$(make_video mkv small)
+clip=$(make_video mkv small)
 
 has_videos() { # DIR
     local name
     for name in overwritten replaced; do
-        same "$video" "$1/Family/$name.mkv"
+        same "$clip" "$1/Family/$name.mkv"
         same "$WORK/garbage" "$1/Family/$name (2).mkv"
     done
     equal "the files" "$(find "$1/Family" -name '*.mkv' | wc -l)" 4
 }
 
-make_bytes "$WORK/garbage" "$(stat -c %s "$video")"
+make_bytes "$WORK/garbage" "$(stat -c %s "$clip")"
 mkdir "$usb"
 vs_mount
 mkdir "$MNT/Family"
 for name in overwritten replaced; do
-    cp "$video" "$MNT/Family/$name.mkv"
+    cp "$clip" "$MNT/Family/$name.mkv"
     touch -d '1 year ago' "$MNT/Family/$name.mkv"
 done
 described

@@ -12,21 +12,21 @@ patch_start() {
     head -c 100000 /dev/zero | dd of="$1" conv=notrunc status=none
 }
 
-video=$(make_video mkv small)
-ffmpeg -nostdin -v error -stream_loop $((3 * CHUNK / $(stat -c %s "$video"))) -i "$video" -c copy "$WORK/long.mkv"
+clip=$(make_video mkv small)
+ffmpeg -nostdin -v error -stream_loop $((3 * CHUNK / $(stat -c %s "$clip"))) -i "$clip" -c copy "$WORK/long.mkv"
 for name in old new garbage; do make_bytes "$WORK/$name" $((3 * INLINE)); done
 vs_mount
 mkdir "$MNT"/{archive,their_archive,our_archive}
 trash policy "$MNT/archive" hold
 for name in archive/{replaced,overwritten,deleted} our_archive/{replaced,overwritten}; do cp "$WORK/old" "$MNT/$name"; done
 cp "$WORK/long.mkv" "$MNT/archive/edited"
-cp "$video" "$MNT/wedding.mkv"
+cp "$clip" "$MNT/wedding.mkv"
 cp "$WORK/long.mkv" "$MNT/patched.mkv"
 vs backup "$WORK/backup" --mount "$MNT"
 
 echo "== their history"
 trash policy "$MNT/their_archive" hold
-cp "$video" "$MNT/later.mkv"
+cp "$clip" "$MNT/later.mkv"
 cp "$WORK/long.mkv" "$MNT/later patched.mkv"
 described
 for name in archive our_archive; do
@@ -45,7 +45,7 @@ stop_logged
 "$ROOT/node/directory/vstack-extract.py" --to "$WORK/extracted" "$DATA"/nodes/* 2>"$WORK/said"
 finds 'wedding.mkv: this is the version from before it was damaged' "$WORK/said"
 for name in wedding later; do
-    same "$video" "$WORK/extracted/$name.mkv"
+    same "$clip" "$WORK/extracted/$name.mkv"
     same "$WORK/garbage" "$WORK/extracted/$name (2).mkv"
 done
 same "$WORK/long.mkv" "$WORK/extracted/patched.mkv"
@@ -69,7 +69,7 @@ for attempt in first second; do
         same "$WORK/new" "$MNT/our_archive/$name"
     done
     for name in wedding later; do
-        same "$video" "$MNT/$name.mkv"
+        same "$clip" "$MNT/$name.mkv"
         same "$WORK/garbage" "$MNT/$name (2).mkv"
     done
     equal "the holds" "$(held)" 'archive/deleted:policy archive/edited:policy our_archive/overwritten:policy our_archive/replaced:policy'

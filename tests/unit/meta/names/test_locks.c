@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "meta/model/file_lock.h"
+#include "meta/names/file_lock.h"
 #include "tests/support/ns_fixture.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* file_lock: splits and merges ranges, and encodes them. Pure. */
-#include "meta/model/file_lock.h"
+#include "meta/names/file_lock.h"
 
 #include "common/base/assert.h"
 #include "meta/model/fields.h"

@@ -9,8 +9,8 @@
  * that the holder cannot continue unaware (meta/names/locks.h).
  *
  * Pure. docs/FORMAT.md has the bytes. */
-#ifndef VS_META_MODEL_FILE_LOCK_H
-#define VS_META_MODEL_FILE_LOCK_H
+#ifndef VS_META_NAMES_FILE_LOCK_H
+#define VS_META_NAMES_FILE_LOCK_H
 
 #include "common/base/buf.h"
 #include <stdbool.h>

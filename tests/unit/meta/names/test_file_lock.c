@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "common/base/err.h"
-#include "meta/model/file_lock.h"
+#include "meta/names/file_lock.h"
 
 #include <errno.h>
 #include <stdlib.h>
