@@ -267,8 +267,9 @@ def two_creators_of_a_lock_file_exclude_each_other():
         assert error_of(fcntl.flock, again, fcntl.LOCK_EX | fcntl.LOCK_NB) == "EAGAIN"
 
 
-for rule in (results_are_those_of_the_kernels_locks, getlk_describes_the_lock, the_holder_sees_the_writes_of_the_last_one,
-             appends_under_a_lock_are_all_kept, the_holder_seeks_to_the_true_end, sqlite_loses_no_transaction,
+for rule in (results_are_those_of_the_kernels_locks, getlk_describes_the_lock,
+             the_holder_sees_the_writes_of_the_last_one, appends_under_a_lock_are_all_kept,
+             the_holder_seeks_to_the_true_end, sqlite_loses_no_transaction,
              the_last_close_and_the_death_of_a_process_release, a_signal_ends_the_wait,
              a_deadlock_on_one_mount_is_refused, two_creators_of_a_lock_file_exclude_each_other):
     print("==", rule.__name__, flush=True)
