@@ -566,6 +566,7 @@ int lock_holders_restore(struct lock_holders *t, struct handover_record *record)
         .is_released = handover_has(record, HANDOVER_RELEASED),
     };
 
+    VS_ASSERT(record != NULL);
     if (record->name_len != sizeof(fields.origin)) { /* The worker died before its first request. */
         handover_free(record);
         return 0;
