@@ -38,7 +38,8 @@ int wfile_upload_new(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t
         if (r < 0)
             return r;
     }
-    if (!config.allow_inline)
+    /* wfile_append() holds w->lock, which must not precede i->lock. It has the scheme already. */
+    if (!config.allow_inline && !w->has_form)
         wfile_form_find(fs, i, w);
     config.session = w->session;
     if (start > 0 && w->base != NULL && w->base->kind == NS_CONTENT_CHUNKS)
