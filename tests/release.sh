@@ -59,6 +59,7 @@ each_step() {
         "$1" "long-$name" run_test ${settings[$name]:-} "$path"
     done
     "$1" long-upgrade_packages_1.0 run_test RELEASE=d29d0aa7 tests/e2e/long/upgrade_packages.sh
+    "$1" long-upgrade_packages_1.1 run_test RELEASE=a7aa1efd tests/e2e/long/upgrade_packages.sh
     for name in test_recover test_scrub test_maint; do
         "$1" "sweep-$name" run_test VS_SWEEP=50 "$BUILD/tests/unit/node/disk/$name"
     done

@@ -24,6 +24,8 @@ static const struct own_code own_codes[VS_ERR_LAST - VS_ERR_FIRST] = {
     [VS_EEXISTS_OTHER - VS_ERR_FIRST] = { "Already exists with different content", -EIO },
     [VS_ELOST - VS_ERR_FIRST] = { "Too few fragments are left to rebuild the data", -EIO },
     [VS_EFORGOT - VS_ERR_FIRST] = { "The disk has lost state it had acknowledged", -EIO },
+    [VS_EOTHER_FORMAT -
+        VS_ERR_FIRST] = { "It runs a release with another cluster format", -EHOSTDOWN },
 };
 
 static const struct own_code *own_code_find(int err)

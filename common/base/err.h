@@ -20,6 +20,7 @@ enum {
     VS_EEXISTS_OTHER, /* the key exists already with other content */
     VS_ELOST,         /* too few fragments are left to rebuild the bytes */
     VS_EFORGOT,       /* a disk has lost state that it had acknowledged as durable */
+    VS_EOTHER_FORMAT, /* a member of the cluster has another cluster format */
     VS_ERR_LAST
 };
 

@@ -7,6 +7,7 @@
 #include "common/http/answer.h"
 
 #include "common/base/err.h"
+#include "common/http/cluster_format.h"
 
 #include <string.h>
 #include <strings.h>
@@ -28,6 +29,7 @@ static void answer_begin(struct http_answer *a)
     r->error[0] = '\0';
     a->other_bytes = 0;
     a->headers_done = a->length_known = false;
+    a->names_format = a->names_other_format = false;
 }
 
 void http_answer_start(struct http_answer *a, struct http_request *r)
@@ -73,6 +75,10 @@ static int header_take(struct http_answer *a, const char *line, size_t len)
         len--;
     for (begin = name_len + 1; begin < len && is_blank(line[begin]);)
         begin++;
+    if (name_is(line, name_len, CLUSTER_FORMAT_HEADER)) {
+        a->names_format = true;
+        a->names_other_format |= !name_is(line + begin, len - begin, CLUSTER_FORMAT_TEXT);
+    }
     for (unsigned i = 0; i < r->picks_count; i++)
         if (name_is(line, name_len, r->picks[i].name))
             return pick_take(&r->picks[i], line + begin, len - begin);
@@ -155,4 +161,12 @@ int http_answer_whole(const struct http_answer *a, long code)
     if (a->request->method == HTTP_HEAD || code == 204 || code == 304 || a->length_known)
         return 0;
     return -EBADMSG;
+}
+
+bool http_answer_has_other_format(const struct http_answer *a, long code)
+{
+    const bool is_success = code >= 200 && code <= 299;
+
+    return a->names_format ? a->names_other_format
+                           : is_success || code == CLUSTER_FORMAT_HTTP_REFUSED;
 }

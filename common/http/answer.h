@@ -21,6 +21,7 @@ struct http_answer {
     size_t other_bytes;
     bool headers_done;
     bool length_known; /* the headers say where the body ends, so a truncated one is noticed */
+    bool names_format, names_other_format; /* see common/http/cluster_format.h */
 };
 
 /* Prepare `a` for a new exchange. */
@@ -36,5 +37,7 @@ int http_answer_body(struct http_answer *a, long code, const void *bytes, size_t
  * headers, and for the end of a body without a length, so a truncated answer would look whole.
  * Returns 0, -ECONNRESET or -EBADMSG. */
 int http_answer_whole(const struct http_answer *a, long code);
+/* Say whether the server of a finished answer must be refused as a member of the cluster. */
+bool http_answer_has_other_format(const struct http_answer *a, long code);
 
 #endif

@@ -16,6 +16,7 @@
  *                  look whole), or a header that was asked for came twice or does not fit
  *   -EMSGSIZE      the body of a 2xx is longer than body_cap
  *   -EINVAL        not sent because of a local error, which `error` describes; do not retry
+ *   -VS_EOTHER_FORMAT  the host is not foreign, and does not have this program's cluster format
  *   -ECANCELED     cancelled, or the host was closed
  *   -EAGAIN        too many requests for this host; -ENOMEM
  *

@@ -13,6 +13,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/http/cluster_format.h"
 #include "common/http/identity.h"
 
 #include <netinet/in.h>
@@ -153,6 +154,7 @@ int http_slot_new(struct http_slot **ret, struct http_transport *t,
     if (s == NULL)
         return -ENOMEM;
     s->transport = t;
+    s->is_foreign = host->foreign;
     vs_list_init(&s->unread);
     s->easy = curl.easy_init();
     s->is_unusable = s->easy == NULL || !slot_set_up(s, host);
@@ -174,18 +176,23 @@ void http_slot_free(struct http_slot *s)
     free(s);
 }
 
-static bool slot_add_header(struct http_slot *s, const char *name, const char *value)
+static bool slot_add_line(struct http_slot *s, const char *line)
 {
-    char line[HTTP_HEADER_BYTES_MAX];
-    struct curl_slist *longer;
-    int n = snprintf(line, sizeof(line), "%s:%s%s", name, value[0] != '\0' ? " " : "", value);
+    struct curl_slist *longer = curl.slist_append(s->headers, line);
 
-    VS_ASSERT(n > 0 && (size_t)n < sizeof(line) && strpbrk(line, "\r\n") == NULL);
-    longer = curl.slist_append(s->headers, line);
     if (longer == NULL)
         return false;
     s->headers = longer;
     return true;
+}
+
+static bool slot_add_header(struct http_slot *s, const char *name, const char *value)
+{
+    char line[HTTP_HEADER_BYTES_MAX];
+    int n = snprintf(line, sizeof(line), "%s:%s%s", name, value[0] != '\0' ? " " : "", value);
+
+    VS_ASSERT(n > 0 && (size_t)n < sizeof(line) && strpbrk(line, "\r\n") == NULL);
+    return slot_add_line(s, line);
 }
 
 /* Set the headers, and the keys with which libcurl signs them. */
@@ -204,6 +211,8 @@ static bool slot_set_headers(struct http_slot *s, const struct http_request *r)
     SET(CURLOPT_PASSWORD, k != NULL ? k->secret : NULL);
     SET(CURLOPT_LOW_SPEED_LIMIT, k != NULL ? 1L : 0L);
     SET(CURLOPT_LOW_SPEED_TIME, k != NULL ? SILENCE_S : 0L);
+    if (!s->is_foreign)
+        ok = ok && slot_add_line(s, CLUSTER_FORMAT_LINE);
     for (unsigned i = 0; ok && i < r->headers_count; i++) {
         ok = slot_add_header(s, r->headers[i].name, r->headers[i].value);
         has_type = has_type || strcmp(r->headers[i].name, "Content-Type") == 0;
@@ -362,6 +371,17 @@ static bool slot_connect_again(struct http_slot *s, CURLcode result)
     return curl.multi_add_handle(s->transport->multi, s->easy) == CURLM_OK;
 }
 
+static void slot_warn_other_format(struct http_slot *s)
+{
+    const char *url = NULL;
+
+    (void)curl.easy_getinfo(s->easy, CURLINFO_EFFECTIVE_URL, &url);
+    if (http_transport_may_warn(s->transport))
+        vs_warn("server at %s: it does not have cluster format " CLUSTER_FORMAT_TEXT
+                " -> not used; " CLUSTER_FORMAT_REMEDY,
+                s->connect_to != NULL ? s->connect_to->data + strlen("::") : url);
+}
+
 static struct http_request *slot_done(struct http_slot *s, CURLcode result)
 {
     struct http_request *r = s->request;
@@ -372,6 +392,10 @@ static struct http_request *slot_done(struct http_slot *s, CURLcode result)
     r->status = result != CURLE_OK && s->why != 0 ? s->why : libcurl_status(result);
     if (r->status == 0)
         r->status = http_answer_whole(&s->answer, code);
+    if (r->status == 0 && !s->is_foreign && http_answer_has_other_format(&s->answer, code)) {
+        r->status = -VS_EOTHER_FORMAT;
+        slot_warn_other_format(s);
+    }
     /* libcurl uses some of these codes for a malformed response, too. */
     if (libcurl_is_local_error(result) && s->answer.headers_bytes == 0) {
         if (s->error[0] == '\0')

@@ -33,6 +33,7 @@ struct http_slot {
     struct http_transport *transport;
     CURL *easy;
     const struct http_identity *identity; /* who this process is to servers; NULL: plain HTTP */
+    bool is_foreign;                      /* its host is no member of the cluster */
     bool is_unusable; /* libcurl refused an option that every exchange needs; see `error` */
     /* With TLS: the current exchange has finished its handshake, or the last one has left its
      * connection open. This is an estimate, because the server may have closed it since. */

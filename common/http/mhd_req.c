@@ -7,6 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/http/cluster_format.h"
 #include "common/http/head.h"
 #include "common/http/impl.h"
 
@@ -149,6 +150,30 @@ static bool host_allowed(struct http_req *q)
     return false;
 }
 
+bool http_req_require_format(struct http_req *q)
+{
+    const char *format = http_req_header(q, CLUSTER_FORMAT_HEADER);
+
+    if (format != NULL && strcmp(format, CLUSTER_FORMAT_TEXT) == 0)
+        return true;
+    http_caller_log(q->server, http_req_fd(q),
+                    "it does not have cluster format " CLUSTER_FORMAT_TEXT
+                    " (" CLUSTER_FORMAT_REMEDY ")");
+    http_reply_error(q, CLUSTER_FORMAT_HTTP_REFUSED, "other-format",
+                     "This server has cluster format " CLUSTER_FORMAT_TEXT
+                     ", and the request does not; " CLUSTER_FORMAT_REMEDY ".");
+    return false;
+}
+
+static bool format_allowed(struct http_req *q)
+{
+    const bool names_format = http_req_header(q, CLUSTER_FORMAT_HEADER) != NULL;
+
+    if (!names_format && !q->route->is_between_members)
+        return true;
+    return http_req_require_format(q);
+}
+
 /* Ask the owner of the server. False: the request was refused. */
 static bool admitted(struct http_req *q)
 {
@@ -204,6 +229,7 @@ static void req_begin(struct http_req *q, const char *target, bool draining)
 {
     bool announced = body_length(q);
 
+    http_reply_header(q, CLUSTER_FORMAT_HEADER, CLUSTER_FORMAT_TEXT);
     if (draining) {
         http_reply_error(q, 503, "stopping",
                          "This server is shutting down; use another one, or retry soon.");
@@ -212,7 +238,7 @@ static void req_begin(struct http_req *q, const char *target, bool draining)
     if (!http_caller_known(q) || !host_allowed(q) || !admitted(q) || !route_take(q, target) ||
         !http_caller_allowed(q) || !conditions_allowed(q))
         return;
-    if (!body_allowed(q, announced))
+    if (!format_allowed(q) || !body_allowed(q, announced))
         return;
     q->begun = true;
     if (q->route->begin != NULL)

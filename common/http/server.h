@@ -45,8 +45,8 @@ struct http_route {
     unsigned callers;
     /* whether a connection whose first request has this route gets a quick thread */
     bool quick;
-    /* limit of the body, which then needs a Content-Length; 0 allows no body */
-    uint32_t body_bytes_max;
+    bool is_between_members; /* A request must name the cluster format (cluster_format.h). */
+    uint32_t body_bytes_max; /* A body needs a Content-Length; 0 allows none. */
     /* called when the headers have arrived; it replies only to refuse; may be NULL */
     http_req_fn *begin;
     /* called for each piece of the body, in memory that stays until `end`; may be NULL */
@@ -137,6 +137,7 @@ void *http_req_arg(const struct http_req *q); /* Return `arg` of the configurati
 const struct http_member *http_req_caller(const struct http_req *q);
 /* Log and count that the caller is refused. `what` follows its name: "may not ...". No reply. */
 void http_req_note_refusal(struct http_req *q, const char *what);
+bool http_req_require_format(struct http_req *q); /* Refuse a request that does not name it. */
 void http_req_set_state(struct http_req *q, void *state);
 void *http_req_state(const struct http_req *q);
 enum http_method http_req_method(const struct http_req *q);

@@ -15,7 +15,6 @@
 #include "common/base/rand.h"
 #include "common/http/lost_time.h"
 #include "common/os/min_timeout.h"
-#include "meta/model/format.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -293,33 +292,13 @@ static void ask_again(struct ask *a)
     vs_exec_after(a->m->config.exec, &a->job, PAUSE_NS_MIN << doublings(a));
 }
 
-/* Repeat a change that a replica could not decode in an older format. It keeps its request number,
- * because an earlier try may have been applied. False: no older format can express it. */
-static bool ask_in_older_format(struct ask *a)
-{
-    if (a->r->op != META_CHANGE || format_of(&a->entry) == FORMAT_OLDEST ||
-        format_fit(&a->entry, format_of(&a->entry) - 1) < 0)
-        return false;
-    a->tries = a->tried = 0;
-    ask_encode_and_send(a);
-    return true;
-}
-
-static void log_if_too_new(const struct ask *a, int status)
-{
-    if (status == -EOPNOTSUPP && a->r->op == META_CHANGE && format_of(&a->entry) > FORMAT_OLDEST)
-        vs_warn("metadata: a change needs cluster format %u -> refused; all replicas must be up "
-                "and run V-Stack %s or later",
-                format_of(&a->entry), format_version(format_of(&a->entry)));
-}
-
 static void ask_done(struct http_request *req)
 {
     struct ask *a = vs_container_of(req, struct ask, req);
     struct meta_http *m = a->m;
     int r = req->status;
 
-    if (r == -ETIMEDOUT || r == -ECONNREFUSED || r == -ECONNRESET)
+    if (r == -ETIMEDOUT || r == -ECONNREFUSED || r == -ECONNRESET || r == -VS_EOTHER_FORMAT)
         meta_http_mark_silent(m, a->replica);
     if (r == 0 && req->http_status == 200)
         r = meta_wire_answered(a->answer.data, a->answer.len, a->r);
@@ -329,9 +308,6 @@ static void ask_done(struct http_request *req)
      */
     if (r == 0 && a->r->status == -VS_EDOWN)
         r = -VS_EDOWN;
-    if (r == -EOPNOTSUPP && ask_in_older_format(a))
-        return;
-    log_if_too_new(a, r == 0 ? a->r->status : r);
     switch (r) {
     case 0:
         if (a->tries > 1) /* From now on this replica, which has answered, is asked first. */
@@ -377,7 +353,6 @@ static int encode_change(struct ask *a)
                                 .with_tickets = a->r->with_tickets,
                                 .encrypts = a->m->base.encrypts };
 
-    format_mark(&a->entry, format_needed(&a->entry));
     a->frame.len = 0;
     return meta_wire_ask(&r, &a->m->base.cluster, &a->frame);
 }

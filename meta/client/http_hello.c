@@ -60,6 +60,8 @@ static void first_done(struct http_request *r)
 
 static int first_judge(const struct meta_http_hello *h, struct meta_wire_hello *ret)
 {
+    if (h->req.status == -VS_EOTHER_FORMAT)
+        return -VS_EOTHER_FORMAT;
     if (h->req.status < 0)
         return -VS_EDOWN;
     if (h->req.http_status == 400)

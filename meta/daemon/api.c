@@ -5,7 +5,6 @@
  * too many requests at the same time; an error of the metadata is answered with a sentence, and so
  * is a tree that is too large for one page. */
 #include "meta/daemon/server.h"
-#include "meta/model/format.h"
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
@@ -69,9 +68,6 @@ void meta_api_error(struct http_req *q, int err, const char *fmt, ...)
         http_reply_error(q, 404, "missing", "There is no %s.", what);
     else if (err == -VS_EDOWN || err == -EAGAIN)
         http_reply_error(q, 503, "down", "The metadata is unreachable; retry in a second.");
-    else if (err == -EOPNOTSUPP)
-        http_reply_error(q, 409, "older", "All replicas must be up and run V-Stack %s or later.",
-                         format_version(FORMAT_NEWEST));
     else
         http_reply_error(q, 500, "metadata", "Reading %s failed: %s.", what, vs_err_text(err));
 }

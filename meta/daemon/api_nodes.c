@@ -13,7 +13,6 @@
 
 #include "common/base/disk_json.h"
 #include "meta/inventory/step.h"
-#include "meta/model/format.h"
 #include "meta/report/disk_label.h"
 #include "node/store/health_json.h"
 #include <inttypes.h>
@@ -77,6 +76,9 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
         (void)vs_json_get_bool(j, "writable", &is_writable);
         b->report.state = is_writable ? STORE_UP : STORE_READONLY;
     }
+    /* A script may act as a node, but only V-Stack's programs state a version. */
+    if (vs_json_get(j, "version") != NULL && !http_req_require_format(q))
+        return false;
     if (code != NULL)
         snprintf(b->report.error_code, sizeof(b->report.error_code), "%.47s",
                  is_valid_name(code, "._-") ? code : "unknown");
@@ -162,11 +164,6 @@ static void refuse_node(struct http_req *q, int err, const struct ns_node *said,
                          "This cluster has reached its limit of %d storage nodes, including "
                          "removed ones.",
                          NS_NODES_MAX);
-    else if (err == -EOPNOTSUPP)
-        http_reply_error(q, 409, "full",
-                         "For more than %d storage nodes, all replicas must be up, and all "
-                         "replicas and mounts must run V-Stack %s or later.",
-                         NS_NODES_FORMAT_3_MAX, format_version(FORMAT_MANY_NODES));
     else
         meta_api_error(q, err, "the list of nodes");
 }

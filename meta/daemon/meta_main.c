@@ -16,7 +16,6 @@
 #include "meta/daemon/announce.h"
 #include "meta/daemon/care.h"
 #include "meta/daemon/end.h"
-#include "meta/daemon/format_watch.h"
 #include "meta/daemon/history_admit.h"
 #include "meta/daemon/maintenance_watch.h"
 #include "meta/daemon/nodes.h"
@@ -26,10 +25,10 @@
 #include "meta/daemon/self_check.h"
 #include "meta/daemon/server.h"
 #include "meta/daemon/web.h"
-#include "meta/model/format.h"
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -174,12 +173,19 @@ static int refuse_start(int err, const char *why)
     return needs_recovery ? sd_notify_refusal_status() : 1;
 }
 
+/* An upgrade cannot be undone, so it must not happen against this setting of earlier releases. */
+static bool keeps_older_format(void)
+{
+    const char *limit = getenv("VSTACK_MAX_FORMAT");
+
+    return limit != NULL && limit[0] != '\0';
+}
+
 int main(int argc, char **argv)
 {
     struct meta_options o;
     struct meta_reaper *reaper = NULL;
     struct meta_announce *announce;
-    struct format_watch *formats;
     struct meta_server m;
     char why[VS_WHY_BYTES], name[32];
     sigset_t waited;
@@ -192,9 +198,9 @@ int main(int argc, char **argv)
         fprintf(stderr, "vstack-meta: %s\n", why);
         return 1;
     }
-    if (format_watch_limit() < 0) {
-        fprintf(stderr, "vstack-meta: VSTACK_MAX_FORMAT must be a cluster format from %u to %u\n",
-                FORMAT_OLDEST, FORMAT_NEWEST);
+    if (keeps_older_format()) {
+        fprintf(stderr, "vstack-meta: VSTACK_MAX_FORMAT keeps the way back to an earlier release, "
+                        "which this one cannot do; remove the variable to upgrade for good\n");
         return 1;
     }
     vs_service_begin(&waited);
@@ -212,13 +218,10 @@ int main(int argc, char **argv)
         vs_warn("replica %u: out of memory -> abandoned uploads keep their space", m.id);
     if (care_start(&m, &o) < 0)
         vs_warn("replica %u: out of memory -> repair is disabled", m.id);
-    if (format_watch_start(&formats, &m.peers, &m.meta->cluster) < 0)
-        vs_warn("replica %u: out of memory -> it does not raise the cluster format", m.id);
     if (meta_announce_start(&announce, &m) < 0)
         vs_warn("replica %u: out of memory -> it does not announce new addresses to nodes", m.id);
     code = serve(&m, &o, &waited, &again);
     meta_announce_stop(announce);
-    format_watch_stop(formats);
     meta_reaper_stop(reaper);
     maintenance_watch_stop(m.maintenance);
     meta_care_stop(m.care);

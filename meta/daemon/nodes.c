@@ -11,7 +11,6 @@
 #include "common/base/log.h"
 #include "common/os/thread.h"
 #include "common/os/worker.h"
-#include "meta/model/format.h"
 #include "meta/names/rules.h"
 
 #include <stdlib.h>
@@ -240,8 +239,7 @@ static int change(struct meta_nodes *n, const struct ns_node *node, uint32_t *re
 
     if (err == 0)
         *ret_number = (uint32_t)answer.first;
-    /* The limit of the newest format was checked before, so this is that of an older one. */
-    return err == -ENOBUFS ? -EOPNOTSUPP : err;
+    return err;
 }
 
 /* Read the list now, and wait for it. */
@@ -283,7 +281,7 @@ static bool is_copied_store_locked(const struct meta_nodes *n, const struct ns_n
 static int check_registration_locked(const struct meta_nodes *n, const struct ns_node *said,
                                      struct ns_node *ret)
 {
-    struct ns_node_search s = { .new = said, .format = FORMAT_NEWEST };
+    struct ns_node_search s = { .new = said };
     int r;
 
     for (unsigned i = 0; i < n->count; i++)

@@ -147,7 +147,6 @@ static int open_member(struct meta_server *m, const struct meta_options *o, bool
         .root_uid = getuid(),
         .root_gid = getgid(),
         .pid = (uint16_t)o->id,
-        .format = m->peers.max_format,
         .member_count = m->peers.members,
         .may_grow = !o->is_new,
         .read_threads = READ_THREADS,

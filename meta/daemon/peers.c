@@ -9,10 +9,9 @@
 #include "common/base/json.h"
 #include "common/base/version.h"
 #include "common/cluster/member_file.h"
+#include "common/http/cluster_format.h"
 #include "meta/daemon/addresses.h"
-#include "meta/daemon/format_watch.h"
 #include "meta/daemon/server.h"
-#include "meta/model/format.h"
 #include "meta/replica/history_gate.h"
 
 #include <stdio.h>
@@ -30,7 +29,6 @@ int meta_peers_begin(struct meta_peers *p, const struct meta_options *o)
     int r;
 
     *p = (struct meta_peers){ .id = (uint16_t)o->id, .members = o->peer_count + 1 };
-    p->max_format = (unsigned)format_watch_limit(); /* main() has checked it. */
     snprintf(p->url, sizeof(p->url), "%s", o->url);
     p->member[0] = p->id;
     for (unsigned i = 0; i < o->peer_count; i++) {
@@ -172,18 +170,6 @@ unsigned meta_peers_count(const struct meta_peers *p)
     return set.count;
 }
 
-unsigned meta_peers_format(const struct meta_peers *p)
-{
-    return p->replica != NULL ? meta_replica_format(p->replica) : FORMAT_NEWEST;
-}
-
-unsigned meta_peers_max_format(const struct meta_peers *p)
-{
-    unsigned in_use = meta_peers_format(p);
-
-    return in_use > p->max_format ? in_use : p->max_format;
-}
-
 bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
 {
     struct meta_replica_state state;
@@ -194,8 +180,8 @@ bool meta_peers_report(struct meta_peers *p, struct vs_json *j)
     bool majority;
 
     vs_json_set_text(j, "version", vs_version());
-    vs_json_set_u64(j, "format", meta_peers_format(p));
-    vs_json_set_u64(j, "max_format", meta_peers_max_format(p));
+    vs_json_set_u64(j, "format", CLUSTER_FORMAT);
+    vs_json_set_u64(j, "max_format", CLUSTER_FORMAT);
     if (p->replica == NULL) {
         vs_json_set_text(j, "role", "alone");
         vs_json_set_bool(j, "majority", true);

@@ -25,7 +25,6 @@ struct meta_peers {
     unsigned members;                     /* number of replicas with this one: 1, 3 or 5 */
     uint16_t member[META_REPLICAS_MAX];   /* ids from the command line */
     char url[META_URL_BYTES_MAX];         /* address of this replica; "" when unknown */
-    unsigned max_format;                  /* newest cluster format that this replica announces */
     struct replica_http *http;            /* NULL for a single replica */
     struct history_gate *history;         /* the same */
     atomic_bool has_greeted, was_refused; /* for meta/daemon/history_admit.h */
@@ -56,10 +55,6 @@ bool meta_peers_members(struct meta_peers *p, struct member_set *ret);
 bool meta_peers_publish(struct meta_peers *p, struct member_set *ret);
 /* Return the number of replicas in the current configuration. */
 unsigned meta_peers_count(const struct meta_peers *p);
-/* Return the cluster format (meta/model/format.h) that this replica knows to be in use. */
-unsigned meta_peers_format(const struct meta_peers *p);
-/* Return the newest format that it accepts: `max_format`, unless the cluster is past that. */
-unsigned meta_peers_max_format(const struct meta_peers *p);
 /* Add version, formats, role, leader, slots and reachable replicas to the health report. True:
  * there is a majority, as far as this replica knows. */
 bool meta_peers_report(struct meta_peers *p, struct vs_json *j);

@@ -11,7 +11,6 @@
 #include "meta/client/wire.h"
 #include "meta/daemon/nodes.h"
 #include "meta/daemon/tickets.h"
-#include "meta/model/format.h"
 
 #include <stdlib.h>
 
@@ -117,8 +116,8 @@ static int limit_viewer(struct serve *s)
 }
 
 /* Say whether this request begins a mount or an upload that would store films in plain in an
- * encrypted store, as versions without encryption do. What another replica has forwarded, that one
- * has checked. */
+ * encrypted store, as a mount does that was running before the library was encrypted. What another
+ * replica has forwarded, that one has checked. */
 static bool would_store_plain(const struct meta_server *m, const struct meta_req *r)
 {
     struct meta_req keys = { .op = META_GETXATTR,
@@ -180,8 +179,6 @@ static void serve(struct serve *s)
     const void *body = http_req_body(s->q, &len);
     int err = meta_wire_asked(body, len, &s->asked);
 
-    if (err == 0 && format_of(&s->asked.entry) > meta_peers_max_format(&s->m->peers))
-        err = -VS_ENEWER;
     if (err == -VS_ENEWER)
         refuse(s, 400, "newer",
                "The request is from a newer version of V-Stack; upgrade this replica.");

@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "meta/model/format.h"
 #include "meta/model/manifest.h"
 #include "meta/names/runs.h"
 
@@ -190,29 +189,6 @@ int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
 
 /* ---- entries ---- */
 
-int fence_client_has_format(struct meta_client *meta, unsigned least)
-{
-    struct vs_buf format;
-    int r = xattr_read(meta, FORMAT_XATTR_INO, FORMAT_XATTR, &format);
-
-    if (r == 0 && (format.len != 1 || format.data[0] < least))
-        r = -EOPNOTSUPP;
-    vs_buf_close(&format);
-    return r;
-}
-
-int fence_client_can_record(struct meta_client *meta)
-{
-    return fence_client_has_format(meta, FORMAT_FENCE);
-}
-
-int fence_client_record_format(struct meta_client *meta)
-{
-    struct ns_entry e = { .kind = NS_E_NOP };
-
-    return meta_change(meta, &vs_clock_system, &e, NULL);
-}
-
 int fence_client_raise(struct meta_client *meta, uint64_t target)
 {
     struct ns_entry e = { .kind = NS_E_FENCE, .flags = FENCE_OP_RAISE, .count = target };
@@ -241,8 +217,6 @@ static int record_with_hold(struct meta_client *meta, struct ns_entry *e, const 
     int r = hold_begin(meta, cause, node);
 
     if (r == 0)
-        r = fence_client_can_record(meta);
-    if (r == 0)
         r = meta_change(meta, &vs_clock_system, e, NULL);
     return r;
 }
@@ -268,9 +242,6 @@ int fence_client_note_behind(struct meta_client *meta, const char *node)
     struct ns_entry e = {
         .kind = NS_E_FENCE, .flags = FENCE_OP_BEHIND, .value = node, .value_len = strlen(node)
     };
-    const int r = fence_client_has_format(meta, FORMAT_RUNS);
 
-    if (r == -EOPNOTSUPP)
-        return hold_begin(meta, "the metadata may lack changes on node", node);
-    return r < 0 ? r : meta_change(meta, &vs_clock_system, &e, NULL);
+    return meta_change(meta, &vs_clock_system, &e, NULL);
 }

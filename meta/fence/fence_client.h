@@ -10,11 +10,10 @@
 #include "meta/model/fence_state.h"
 #include "meta/model/place_value.h"
 
-/* Read the state, with every change that was acknowledged before the call. -EOPNOTSUPP: the leader
- * runs version 1.0. */
+/* Read the state, with every change that was acknowledged before the call. */
 int fence_client_read(struct meta_client *meta, struct fence_state *ret);
 
-/* Add the owners of the lineage to `l`. -EOPNOTSUPP: the leader runs a version before 1.2. */
+/* Add the owners of the lineage to `l`. */
 int fence_client_owners(struct meta_client *meta, struct lineage *l);
 /* Read the run of a slot that has been applied. -EOPNOTSUPP: the metadata has no runs. */
 int fence_client_run_at(struct meta_client *meta, uint64_t slot, uint64_t *ret);
@@ -31,17 +30,9 @@ int fence_client_snapshot(struct meta_client *meta, struct vs_id *ret);
 int fence_client_placement(struct meta_client *meta, const struct vs_id *chunk,
                            struct place_value *ret);
 
-/* Returns 0 if the cluster has at least this format, otherwise -EOPNOTSUPP or an error. */
-int fence_client_has_format(struct meta_client *meta, unsigned least);
-/* The same for the format that has the entry NS_E_FENCE. */
-int fence_client_can_record(struct meta_client *meta);
-/* Make an entry without effect. Clients see a new cluster format only once an entry has it. */
-int fence_client_record_format(struct meta_client *meta);
-/* `target` is from fence_raise_target(). Call fence_client_can_record() first, because an older
- * replica counts an unknown entry as a refused request. */
+/* `target` is from fence_raise_target(). */
 int fence_client_raise(struct meta_client *meta, uint64_t target);
-/* These two begin a deletion hold first, which works in every format. `node` is the name of a node
- * that is ahead. -EOPNOTSUPP: only the hold was recorded. */
+/* These two begin a deletion hold first. `node` is the name of a node that is ahead. */
 int fence_client_defer(struct meta_client *meta, const char *node);
 int fence_client_reject(struct meta_client *meta, const char *node);
 /* Begin a deletion hold whose reason is that this node has changes of another history. */

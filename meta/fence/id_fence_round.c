@@ -10,7 +10,6 @@
 #include "meta/fence/ahead.h"
 #include "meta/fence/fence_client.h"
 #include "meta/fence/id_fence_impl.h"
-#include "meta/model/format.h"
 #include "node/s3/s3_store.h"
 #include "node/store/store_version.h"
 
@@ -360,19 +359,12 @@ static int seq_bound_find(struct id_fence *f, const struct fence_state *state, u
     return r;
 }
 
-/* In a cluster of an older format nothing can be raised. The deletion hold protects the nodes then,
- * and every round tries again. */
 static void settle_by_raise(struct id_fence *f, const struct fence_state *state)
 {
     uint64_t bound = 0;
-    int r = fence_client_can_record(f->config.meta);
+    int r = 0;
 
-    if (r == -EOPNOTSUPP && f->status == ID_FENCE_DEFERRED) {
-        r = fence_client_record_format(f->config.meta);
-        if (r == 0)
-            r = fence_client_can_record(f->config.meta);
-    }
-    if (r == 0 && fence_is_rebuilt(state))
+    if (fence_is_rebuilt(state))
         r = seq_bound_find(f, state, &bound);
     if (r == 0)
         r = fence_client_raise(f->config.meta, fence_raise_target(state, bound));
@@ -380,7 +372,7 @@ static void settle_by_raise(struct id_fence *f, const struct fence_state *state)
         vs_info("metadata: first change since it was rebuilt -> all earlier metadata is refused "
                 "from now on");
     /* Metadata from version 1.0 stays usable even if it cannot be armed, as on a full disk. */
-    if (r == 0 || r == -EOPNOTSUPP || state->mode == FENCE_UNARMED)
+    if (r == 0 || state->mode == FENCE_UNARMED)
         f->status = ID_FENCE_OPEN;
     f->is_settled = r == 0;
 }
@@ -411,10 +403,6 @@ static void nodes_raise_version(struct id_fence *f)
     VS_ASSERT(f->status == ID_FENCE_OPEN);
     if (!has_metadata)
         return;
-    if (fence_client_has_format(f->config.meta, FORMAT_STORE_ID) < 0) {
-        f->has_version_due = true;
-        return;
-    }
     for (unsigned i = 0; i < f->config.stores->count; i++) {
         struct chunk_store *store = checked_store(f, i);
         struct store_health health;
@@ -446,10 +434,6 @@ static void settle_by_deferral(struct id_fence *f)
 
     if (r == 0 && f->status == ID_FENCE_WAITING)
         f->status = ID_FENCE_DEFERRED;
-    if (r == -EOPNOTSUPP) { /* Only the deletion hold has begun, and a user may release it. */
-        f->status = ID_FENCE_OPEN;
-        f->is_behind = false;
-    }
 }
 
 static void settle(struct id_fence *f, const struct fence_state *state)

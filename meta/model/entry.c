@@ -8,6 +8,7 @@
 
 #include "common/base/codec.h"
 #include "common/base/err.h"
+#include "common/http/cluster_format.h"
 #include "meta/model/record.h"
 
 #include <string.h>
@@ -278,6 +279,8 @@ static uint8_t entry_format(const struct ns_entry *e)
     return entry_says_more(e) ? ENTRY_FORMAT_2 : ENTRY_FORMAT;
 }
 
+_Static_assert(CLUSTER_FORMAT <= 16, "an encoded entry has four bits for its cluster format");
+
 int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
 {
     uint32_t has = entry_groups(e->kind);
@@ -285,12 +288,13 @@ int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
     struct vs_wr w = vs_wr_init(ret, start + NS_ENTRY_BYTES_MAX);
     struct vs_fields f = { .w = &w };
     const uint8_t holder_flag = e->lock_holder != 0 ? ENTRY_HAS_HOLDER : 0;
+    const unsigned rules = (e->old_format != 0 ? e->old_format : CLUSTER_FORMAT) - 1;
 
-    if (has == 0 || e->rules > NS_RULES)
+    if (has == 0 || e->old_format >= CLUSTER_FORMAT)
         return -EINVAL;
     if (entry_format(e) != ENTRY_FORMAT)
         has |= entry_format(e) == ENTRY_FORMAT_3 ? entry_group_3(e->kind) : entry_group_2(e->kind);
-    vs_wr_u8(&w, (uint8_t)(entry_format(e) | holder_flag | e->rules << ENTRY_RULES_SHIFT));
+    vs_wr_u8(&w, (uint8_t)(entry_format(e) | holder_flag | rules << ENTRY_RULES_SHIFT));
     vs_wr_u8(&w, (uint8_t)e->kind);
     /* The cast drops const: writing does not change the entry. */
     entry_fields(&f, (struct ns_entry *)e, has);
@@ -306,21 +310,22 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
     struct vs_rd r = vs_rd_init(bytes, len);
     struct vs_fields f = { .r = &r };
     struct ns_entry e = { 0 };
-    uint8_t format, kind;
+    uint8_t format, kind, cluster_format;
     bool has_holder;
     uint32_t has;
 
     if (len > NS_ENTRY_BYTES_MAX)
         return -VS_ECORRUPT;
     format = vs_rd_u8(&r);
-    e.rules = format >> ENTRY_RULES_SHIFT;
+    cluster_format = (format >> ENTRY_RULES_SHIFT) + 1;
+    e.old_format = cluster_format < CLUSTER_FORMAT ? cluster_format : 0;
     has_holder = (format & ENTRY_HAS_HOLDER) != 0;
     format &= ENTRY_HAS_HOLDER - 1;
     kind = vs_rd_u8(&r);
     if (r.err < 0 || format == 0)
         return -VS_ECORRUPT;
     has = entry_groups(kind);
-    if (has == 0 || e.rules > NS_RULES) /* A later version has added the unknown kind. */
+    if (has == 0 || cluster_format > CLUSTER_FORMAT) /* A later version has added it. */
         return -VS_ENEWER;
     if (format == ENTRY_FORMAT_2 && entry_group_2((enum ns_entry_kind)kind) != 0)
         has |= entry_group_2((enum ns_entry_kind)kind);
@@ -337,11 +342,4 @@ int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **
     *ret = e;
     *ret_ids = NULL; /* Nothing had to be copied, so there is nothing to free. */
     return 0;
-}
-
-unsigned ns_entry_format(const void *bytes, size_t len)
-{
-    unsigned rules = len > 0 ? *(const uint8_t *)bytes >> ENTRY_RULES_SHIFT : 0;
-
-    return len > 0 && rules <= NS_RULES ? rules + 1 : 0;
 }

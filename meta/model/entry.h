@@ -15,8 +15,4 @@ int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret);
  * caller frees; at present it is always NULL. -VS_ECORRUPT, -VS_ENEWER, -ENOMEM. */
 int ns_entry_decode(const void *bytes, size_t len, struct ns_entry *ret, void **ret_ids);
 
-/* Return the cluster format (meta/model/format.h) of an encoded entry without decoding it; 0 if the
- * entry is empty or of a newer version. */
-unsigned ns_entry_format(const void *bytes, size_t len);
-
 #endif

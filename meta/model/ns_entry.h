@@ -64,19 +64,12 @@ struct ns_new_content {
     size_t released_count;
 };
 
-/* Version of the rules by which all replicas apply an entry; the proposer's version counts. 0 is
- * the first release. With 1, publishing obeys permissions, owners and set-group-id bits. 2
- * adds the trash. 3 allows more than 64 storage nodes. 4 holds the trash by subtree. 5 adds
- * ACLs. 6 allows CRC-64 digests. 7 adds the fence. 8 completes the policy `hold`. 9 adds what the
- * trash needs to keep without an alarm, and to expire by running time. 10 adds runs. 11 adds locks.
- */
-#define NS_RULES 11
-
 /* Pointers are owned by whoever made the entry. A field without a comment that names kinds of entry
  * means the same in all of them. */
 struct ns_entry {
     enum ns_entry_kind kind;
-    uint8_t rules;      /* 0 .. NS_RULES, set by the proposer */
+    /* 0, or the older cluster format of the release that has logged it (meta/names/old_log.h) */
+    uint8_t old_format;
     struct ns_time now; /* time at the proposer */
     /* A request that is repeated with the same pair is applied once. `client` is 0 without this. */
     uint64_t client, request;

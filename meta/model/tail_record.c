@@ -170,8 +170,6 @@ int64_t tail_entry_ns(const struct tail_entry *t)
 
 /* ---- effects ---- */
 
-#define RULES_EFFECTS 7 /* cluster format 8, the first that version 1.0 refuses */
-
 /* The record of a replaced video says whether the replacement was judged damaged. */
 static bool is_replaced_video(const uint8_t *key, const uint8_t *value, size_t value_len)
 {
@@ -193,17 +191,6 @@ int tail_effect_add(struct vs_buf *effect, const uint8_t *key, size_t key_len, c
     vs_wr_blob(&w, key, key_len);
     vs_wr_blob(&w, value, value != NULL ? value_len : 0); /* No value in these tables is empty. */
     return w.err;
-}
-
-bool tail_allows_effects(const void *entries, size_t len)
-{
-    struct vs_rd rd = vs_rd_init(entries, len);
-    struct tail_entry e = { 0 };
-
-    while (tail_entry_next(&rd, &e) > 0)
-        if (e.len > 0 && e.bytes[0] >> 4 >= RULES_EFFECTS)
-            return true;
-    return false;
 }
 
 /* ---- records of several entries ---- */

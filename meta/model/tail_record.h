@@ -88,7 +88,4 @@ int64_t tail_entry_ns(const struct tail_entry *t);
 int tail_effect_add(struct vs_buf *effect, const uint8_t *key, size_t key_len, const uint8_t *value,
                     size_t value_len);
 
-/* Say whether one of these entries is of a cluster format whose readers all know effects. */
-bool tail_allows_effects(const void *entries, size_t len);
-
 #endif

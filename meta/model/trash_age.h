@@ -11,7 +11,6 @@
 #include "common/expiry/clock_witness.h"
 #include "meta/model/trash.h"
 
-#define TRASH_AGE_FORMAT        10
 #define TRASH_SETTLE_S          3600
 /* A name is rewritten again and again after so many replacements, each within that time. */
 #define TRASH_REPLACEMENTS_MIN  3

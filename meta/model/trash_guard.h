@@ -15,7 +15,6 @@
 #include "common/expiry/clock_gap.h"
 #include "meta/model/trash.h"
 
-#define TRASH_GUARD_FORMAT   9
 /* The clocks of mounts differ, and an entry may have the time of its file's last write. */
 #define TRASH_CLOCK_MARGIN_S 3600
 

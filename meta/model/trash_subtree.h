@@ -17,17 +17,14 @@
 
 #include "meta/model/trash.h"
 
-#define TRASH_SUBTREE_FORMAT   5
-#define TRASH_SUBTREE_RULES    (TRASH_SUBTREE_FORMAT - 1)
-#define TRASH_SUBTREE_DEPTH    3 /* deeper directories have no history */
+#define TRASH_SUBTREE_DEPTH  3 /* deeper directories have no history */
 /* From this cluster format on, the policy `hold` also applies to what an undo removes. */
-#define TRASH_UNDO_HOLD_FORMAT 8
 /* A mount that is up shows it at this interval, for TRASH_UPTIME_REPORTS times after a change. */
-#define TRASH_UPTIME_S         21600 /* 6 h */
-#define TRASH_UPTIME_REPORTS   6
+#define TRASH_UPTIME_S       21600 /* 6 h */
+#define TRASH_UPTIME_REPORTS 6
 /* A mass change affects at least so many older files, and one in so many bytes of its subtree. */
-#define TRASH_MASS_FILES_MIN   20
-#define TRASH_MASS_SHARE       5
+#define TRASH_MASS_FILES_MIN 20
+#define TRASH_MASS_SHARE     5
 
 /* The attribute of a directory that has the name of its policy. */
 #define TRASH_POLICY_XATTR "user.vstack.trash"

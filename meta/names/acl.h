@@ -1,7 +1,6 @@
 /* acl: the rules for POSIX ACLs (meta/model/acl.h).
  *
- * They do not depend on tx->rules: no entry of an older cluster format has an ACL, and a salvage
- * applies its own entries by the oldest rules. Except for ns_acl_change(), the caller stores the
+ * Except for ns_acl_change(), the caller stores the
  * changed inode. A damaged ACL sets tx->fail. */
 #ifndef VS_META_NAMES_ACL_H
 #define VS_META_NAMES_ACL_H

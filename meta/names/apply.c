@@ -25,6 +25,7 @@ struct ns_apply {
     struct vs_buf in, out;
     struct feed *feed;    /* change feed that gets every entry; not owned; may be NULL */
     struct feed *effects; /* likewise */
+    bool is_salvaging;
     int fail;
 };
 
@@ -87,6 +88,11 @@ void ns_apply_set_effects(struct ns_apply *a, struct feed *effects)
     if (effects != NULL)
         feed_begin(effects, a->state.slot);
     a->effects = effects;
+}
+
+void ns_apply_set_salvaging(struct ns_apply *a)
+{
+    a->is_salvaging = true;
 }
 
 uint64_t ns_apply_slot(const struct ns_apply *a)
@@ -173,7 +179,7 @@ static void apply_keep_answer(struct ns_tx *tx, const struct ns_entry *e,
 
     if (e->client == 0)
         return;
-    if (tx->rules >= NS_RULES_PRUNE) {
+    if (ns_prunes(tx)) {
         ns_retry_stamp(tx, &retry);
         if (e->request == 1)
             ns_retries_prune(tx, e->client);
@@ -253,9 +259,9 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
         return -EALREADY;
     if (slot != a->state.slot + 1) /* The slots between would be lost. */
         return -VS_ECORRUPT;
-    tx = (struct ns_tx){
-        .kv = a->kv, .batch = a->batch, .state = a->state, .now = e->now, .rules = e->rules
-    };
+    tx = (struct ns_tx){ .kv = a->kv, .batch = a->batch, .state = a->state, .now = e->now };
+    tx.old_format = e->old_format;
+    tx.is_salvaging = a->is_salvaging;
     tx.fence = a->fence;
     tx.in = a->in;
     tx.out = a->out;

@@ -26,6 +26,11 @@ void ns_apply_set_feed(struct ns_apply *a, struct feed *feed);
 /* The same for a feed of effects. */
 void ns_apply_set_effects(struct ns_apply *a, struct feed *effects);
 
+/* From now on the entries are a salvage's own. They have the times of their files, from which the
+ * trash must learn nothing about the clock. No user has asked for them, so the trash keeps what
+ * they replace also under the policy `off`. */
+void ns_apply_set_salvaging(struct ns_apply *a);
+
 /* Return the highest slot that was applied to the namespace; 0 when there is none. */
 uint64_t ns_apply_slot(const struct ns_apply *a);
 

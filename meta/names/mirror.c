@@ -10,7 +10,6 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
-#include "meta/model/format.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
 #include "meta/names/trash.h"
@@ -20,11 +19,6 @@
 
 /* the deepest path of PATH_MAX bytes: names of one letter, each with a '/' */
 #define MIRROR_DEPTH_MAX 2048
-
-bool ns_mirror_only_adds(const struct ns_tx *tx)
-{
-    return tx->rules + 1u >= FORMAT_DOWNLOADS;
-}
 
 int ns_in_inbox(struct ns_tx *tx, uint64_t dir)
 {
@@ -53,8 +47,9 @@ bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
     if ((to->flags & NS_F_ACL) != 0 && to->ino != NS_INO_ROOT && who->uid != 0 &&
         who->uid != to->uid)
         return ns_acl_may_add(tx, &(struct acl_user){ .uid = who->uid, .gid = who->gid }, dir);
-    return tx->rules == 0 || to->ino == NS_INO_ROOT || who->uid == 0 || who->uid == to->uid ||
-           (who->gid == to->gid && (to->mode & 0030) == 0030) || (to->mode & 0003) == 0003;
+    return !ns_checks_owners(tx) || to->ino == NS_INO_ROOT || who->uid == 0 ||
+           who->uid == to->uid || (who->gid == to->gid && (to->mode & 0030) == 0030) ||
+           (to->mode & 0003) == 0003;
 }
 
 static bool may_be_changed(const struct ns_tx *tx, const struct ns_inode *counterpart)
@@ -67,7 +62,8 @@ bool ns_mirror_follows(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
 {
     if (!may_be_changed(tx, dir))
         return false;
-    return tx->rules == 0 || inbox_dir->attr.uid == 0 || inbox_dir->attr.uid == dir->attr.uid;
+    return !ns_checks_owners(tx) || inbox_dir->attr.uid == 0 ||
+           inbox_dir->attr.uid == dir->attr.uid;
 }
 
 void ns_mirror_detach(struct ns_inode *dir)
@@ -130,9 +126,8 @@ static int mirror_create(struct ns_tx *tx, const struct ns_inode *inbox_dir,
     i.attr.mode = like->mode;
     i.attr.uid = like->uid;
     i.attr.gid = like->gid;
-    if (tx->rules > 0 &&
-        /* mkdir(2) does the same in a set-group-id directory. */
-        (parent->attr.mode & S_ISGID) != 0) {
+    /* mkdir(2) does the same in a set-group-id directory. */
+    if (ns_checks_owners(tx) && (parent->attr.mode & S_ISGID) != 0) {
         i.attr.gid = parent->attr.gid;
         i.attr.mode |= S_ISGID;
     }

@@ -8,8 +8,6 @@
 
 #include "meta/names/tx.h"
 
-#define NS_RULES_PRUNE 3 /* the first version of the rules that prunes: cluster format 4 */
-
 /* A client repeats a request for seconds or minutes. Its record is kept for both of these, so that
  * neither a wrong clock nor a burst of entries can remove it meanwhile. */
 #define NS_RETRY_KEPT_S     (UINT64_C(7) * 24 * 3600)

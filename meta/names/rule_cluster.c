@@ -9,7 +9,6 @@
 #include "common/base/err.h"
 #include "meta/consensus/fence.h"
 
-#include "meta/model/format.h"
 #include "meta/names/runs.h"
 
 #include <stdio.h>
@@ -118,7 +117,7 @@ int ns_node_judge(const struct ns_node_search *s)
         return -EINVAL;
     if (s->found)
         return 0;
-    if (s->format < FORMAT_MANY_NODES && s->count >= NS_NODES_FORMAT_3_MAX)
+    if (s->has_old_limit && s->count >= NS_NODES_FORMAT_3_MAX)
         return -ENOBUFS;
     return s->last >= NS_NODE_NUMBER_MAX ? -ENOBUFS : 0;
 }
@@ -147,7 +146,7 @@ int ns_rule_node_put(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
 {
     struct ns_key nodes = ns_key(NS_T_NODE), key;
     struct ns_node n = e->node;
-    struct ns_node_search s = { .new = &e->node, .format = format_of(e) };
+    struct ns_node_search s = { .new = &e->node, .has_old_limit = !ns_allows_many_nodes(tx) };
     int r;
 
     if (!node_ok(&n))

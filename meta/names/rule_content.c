@@ -7,7 +7,6 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
-#include "meta/model/format.h"
 #include "meta/model/manifest.h"
 #include "meta/names/trash.h"
 
@@ -287,7 +286,7 @@ static void swap_first_copy(struct ns_tx *tx, struct ns_inode *i)
 static int swap_repack(struct ns_tx *tx, const struct ns_entry *e, struct ns_inode *i,
                        struct ns_answer *a)
 {
-    const bool may_repeat = format_of(e) >= FORMAT_REPAIR && e->content.session != 0;
+    const bool may_repeat = ns_repeats_repacks(tx) && e->content.session != 0;
     struct ns_new_content c = e->content;
     uint64_t chunks;
     int r = ns_content_check(tx, &c, i->attr.mode, &chunks);
@@ -331,7 +330,7 @@ int ns_rule_swap(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a
         return r;
     if (!S_ISREG(i.attr.mode))
         return -EINVAL;
-    if ((e->flags & NS_SWAP_REPACK) != 0 && format_of(e) >= FORMAT_DOWNLOADS)
+    if ((e->flags & NS_SWAP_REPACK) != 0 && ns_knows_repacks(tx))
         return swap_repack(tx, e, &i, a);
     if (i.attr.version != e->base_version ||
         (i.attr.nlink == 0 && !ns_trash_rewrites_deleted(tx, e)))

@@ -6,7 +6,6 @@
 #include "meta/names/rules.h"
 
 #include "common/base/err.h"
-#include "meta/model/format.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -100,7 +99,7 @@ int ns_rule_fence(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
     case FENCE_OP_REJECT:
         return fence_reject(tx, e);
     case FENCE_OP_BEHIND:
-        return tx->rules + 1u >= FORMAT_RUNS ? fence_note_behind(tx, e) : -EINVAL;
+        return fence_note_behind(tx, e);
     default:
         return -EINVAL;
     }

@@ -79,7 +79,7 @@ static int create_number(struct ns_tx *tx, uint64_t wanted, uint64_t *ret)
         return 0;
     }
     /* A merged range includes numbers that were used. */
-    if (tx->rules >= NS_RULES_PRUNE && ns_tx_inode(tx, wanted, &existing) == 0)
+    if (ns_prunes(tx) && ns_tx_inode(tx, wanted, &existing) == 0)
         return -EINVAL;
     r = ns_range_take(tx, &numbers, wanted);
     return r == -ENOENT ? -EINVAL : r;
@@ -95,7 +95,7 @@ static void create_attr(struct ns_tx *tx, const struct ns_entry *e, const struct
     a->rdev = S_ISCHR(a->mode) || S_ISBLK(a->mode) ? e->attr.rdev : 0;
     a->nlink = S_ISDIR(a->mode) ? 2 : 1;
     /* Linux does the same in inode_init_owner(). */
-    if ((dir->attr.mode & S_ISGID) != 0 && (tx->rules == 0 || (e->set & NS_SET_GID) == 0)) {
+    if ((dir->attr.mode & S_ISGID) != 0 && (!ns_checks_owners(tx) || (e->set & NS_SET_GID) == 0)) {
         a->gid = dir->attr.gid;
         if (S_ISDIR(a->mode))
             a->mode |= S_ISGID;

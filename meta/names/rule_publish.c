@@ -190,7 +190,7 @@ static void publish_group(const struct ns_tx *tx, struct publish *p)
     const struct ns_attr *to = &p->to.attr, *box = &p->box.attr;
     struct ns_attr *file = &p->file.attr;
 
-    if (tx->rules == 0 || (to->mode & S_ISGID) == 0 || file->gid == to->gid ||
+    if (!ns_checks_owners(tx) || (to->mode & S_ISGID) == 0 || file->gid == to->gid ||
         ((box->mode & S_ISGID) != 0 && file->gid != box->gid))
         return;
     file->gid = to->gid;
@@ -246,7 +246,7 @@ static int publish_heal(struct ns_tx *tx, struct publish *p)
 int ns_rule_publish(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     /* A replica of the first release refuses the other flags, so all replicas must. */
-    const uint8_t known_flags = tx->rules == 0 ? NS_TAKEN_LOST : NS_TAKEN_FLAGS;
+    const uint8_t known_flags = ns_checks_owners(tx) ? NS_TAKEN_FLAGS : NS_TAKEN_LOST;
     struct publish p = { .e = e };
     int r;
 

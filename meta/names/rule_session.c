@@ -72,7 +72,7 @@ int ns_rule_reserve(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
 
     if (e->count < 1 || e->count > NS_RESERVE_MAX)
         return -EINVAL;
-    if (tx->rules >= NS_RULES_PRUNE)
+    if (ns_prunes(tx))
         ns_numbers_prune(tx);
     a->first = tx->state.next_ino;
     tx->state.next_ino += e->count;

@@ -8,6 +8,7 @@
 #ifndef VS_META_NAMES_RULES_H
 #define VS_META_NAMES_RULES_H
 
+#include "meta/names/old_log.h"
 #include "meta/names/tx.h"
 
 typedef int ns_rule_fn(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
@@ -53,7 +54,7 @@ ns_rule_fn ns_rule_cluster, ns_rule_node_put, ns_rule_members, ns_rule_brake;
  * call ns_node_judge(). So a proposer can check this before it makes an entry. */
 struct ns_node_search {
     const struct ns_node *new;
-    unsigned format; /* cluster format whose limit applies */
+    bool has_old_limit; /* only NS_NODES_FORMAT_3_MAX nodes are allowed */
     /* result: the record with the same number, or with the same uuid if `new` has no number */
     struct ns_node same;
     /* results: whether `same` is set; whether another node has the name or the store of `new` */
@@ -123,8 +124,6 @@ bool ns_mirror_is_open(struct ns_tx *tx, const struct ns_inode *inbox_dir,
  * that both have the same owner, or that root owns the inbox directory. */
 bool ns_mirror_follows(const struct ns_tx *tx, const struct ns_inode *inbox_dir,
                        const struct ns_inode *dir);
-/* Say whether the entry is of a format in which the inbox changes no existing directory. */
-bool ns_mirror_only_adds(const struct ns_tx *tx);
 /* A user changes this inode directly, so it no longer follows a directory of the inbox. */
 void ns_mirror_detach(struct ns_inode *dir);
 /* Find or make the published directory of an inbox directory, with all directories above it. For

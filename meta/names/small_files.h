@@ -9,7 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Clients read the decision as this attribute of FORMAT_XATTR_INO, a u8. Older replicas lack it. */
+/* Clients read the decision as this attribute, a u8. */
+#define SMALL_FILES_INO   0
 #define SMALL_FILES_XATTR "small-files-on-nodes"
 
 /* The records of a chunk would take as much of the metadata as such a file itself. */

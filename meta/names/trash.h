@@ -1,9 +1,7 @@
 /* trash: how the rules of the journal keep the trash (meta/model/trash.h).
  *
  * A rule reports each change of the library before it makes the change. While the trash is off that
- * does nothing. The functions depend on the namespace and not on the format of the entry: only an
- * entry of cluster format 3 can turn the trash on. What format 5 adds does depend on it. Functions
- * without a result keep errors in `tx`.
+ * does nothing. Functions without a result keep errors in `tx`.
  */
 #ifndef VS_META_NAMES_TRASH_H
 #define VS_META_NAMES_TRASH_H
@@ -12,6 +10,7 @@
 #include "meta/model/trash_age.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
+#include "meta/names/old_log.h"
 #include "meta/names/tx.h"
 
 struct ns_name {
@@ -28,24 +27,6 @@ struct ns_subtrees {
     enum trash_policy policy;
 };
 
-/* Say whether the entry is of cluster format 5 or later. */
-static inline bool ns_trash_has_subtrees(const struct ns_tx *tx)
-{
-    return tx->rules >= TRASH_SUBTREE_RULES;
-}
-
-/* The same for cluster format 9. */
-static inline bool ns_trash_has_guard(const struct ns_tx *tx)
-{
-    return tx->rules + 1u >= TRASH_GUARD_FORMAT;
-}
-
-/* The same for cluster format 10. */
-static inline bool ns_trash_has_ages(const struct ns_tx *tx)
-{
-    return tx->rules + 1u >= TRASH_AGE_FORMAT;
-}
-
 /* ---- places: meta/names/trash_place.c ---- */
 
 /* A place, and the memory of its path, which is filled from the end. */
@@ -61,7 +42,7 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
 /* Return the policy that is set on the directory itself. */
 enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *dir);
 
-/* ---- the policy `hold`, in format 9: meta/names/trash_protect.c ---- */
+/* ---- the policy `hold`: meta/names/trash_protect.c ---- */
 
 /* Whether the inode has been below an archive (meta/model/trash_guard.h), and is not there now. */
 bool ns_trash_is_protected(struct ns_tx *tx, const struct ns_inode *i);
@@ -73,7 +54,7 @@ uint64_t ns_trash_count_archives(struct ns_tx *tx);
  * `ret->ino` is then the directory that has the name `ret->name`, or 0. */
 bool ns_trash_find_in_archives(struct ns_tx *tx, uint64_t ino, struct ns_item *ret);
 
-/* ---- time, in format 9: meta/names/trash_clock.c ---- */
+/* ---- time: meta/names/trash_clock.c ---- */
 
 /* Observe the time of the entry, and set tx->log_floor_s. The result is zeroed in older formats. */
 struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s);

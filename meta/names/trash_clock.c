@@ -23,7 +23,7 @@ struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s)
     struct trash_library library;
     bool is_new;
 
-    if (!ns_trash_has_guard(tx))
+    if (!ns_trash_has_guard(tx) || tx->is_salvaging)
         return c;
     is_new = ns_tx_load(tx, &key, &c) < 0;
     if (is_new && ns_tx_load(tx, &library_key, &library) == 0 && library.seen_s <= INT64_MAX / 2)

@@ -24,6 +24,8 @@ struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state
     struct trash_library l = { .first_seq = s->next_seq };
     const bool is_new = ns_tx_load(tx, &key, &l) < 0;
 
+    if (tx->is_salvaging)
+        return l;
     trash_library_advance(&l, tx->now);
     if (is_new && s->made_hour != 0 && s->made_hour + TRASH_MADE_SLOTS > l.seen_s / 3600)
         l.format_3_until_s = l.seen_s + UINT64_C(3600) * TRASH_MADE_SLOTS;
@@ -289,7 +291,7 @@ bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subt
                    const struct ns_inode *i, uint64_t lost_bytes, bool counts,
                    struct trash_record *t)
 {
-    const bool obeys_policy = !tx->is_restoring || tx->rules + 1 >= TRASH_UNDO_HOLD_FORMAT;
+    const bool obeys_policy = !tx->is_restoring || ns_trash_holds_undone(tx);
     struct verdict v = { .tx = tx, .s = s };
 
     if (obeys_policy && in->policy == TRASH_POLICY_HOLD && trash_is_item(t)) {

@@ -91,7 +91,7 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
     ret->at.path_len = fits && dir == NS_INO_ROOT ? sizeof(ret->path) - start : 0;
     if (ret->in.count == 0)
         ret->in.dirs[ret->in.count++] = NS_INO_ROOT;
-    if (ret->in.policy == TRASH_POLICY_OFF && was_moved_in(tx, name.dir))
+    if (ret->in.policy == TRASH_POLICY_OFF && (tx->is_salvaging || was_moved_in(tx, name.dir)))
         ret->in.policy = TRASH_POLICY_NO_HOLD;
     ret->is_ordinary = dir != NS_INO_INBOX && ret->in.policy != TRASH_POLICY_OFF &&
                        (S_ISDIR(mode) || !trash_is_temporary(name.text, name.len));

@@ -24,7 +24,8 @@ struct ns_tx {
     struct ns_state state;    /* state record as it will be after the entry */
     struct fence_state fence; /* likewise, without `next_seq` */
     struct ns_time now;       /* time of the entry */
-    uint8_t rules;            /* version of the rules for the entry, see NS_RULES */
+    uint8_t old_format;       /* that of the entry; see meta/names/old_log.h */
+    bool is_salvaging;        /* see ns_apply_set_salvaging() */
     bool is_restoring;        /* the entry undoes a change, so it is never taken for damage */
     int64_t log_floor_s;   /* the trash logs no earlier time, because the clock is behind; or 0 */
     bool is_discarding;    /* the entry is a TRASH_OP_DISCARD */

@@ -4,7 +4,6 @@
 #include "common/base/err.h"
 #include "common/os/file_io.h"
 #include "meta/model/entry.h"
-#include "meta/model/format.h"
 #include "meta/names/read.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -72,7 +71,6 @@ static int dir_create(struct meta_dir *d, const struct meta_dir_config *config)
     struct vs_buf bytes = { 0 };
     int r;
 
-    format_mark(&entry, config->format > 0 ? config->format : FORMAT_NEWEST);
     r = ns_entry_encode(&entry, &bytes);
     if (r == 0)
         r = acceptor_store_create(d->acceptor, &config->cluster, config->pid, bytes.data,

@@ -20,7 +20,6 @@ struct meta_dir_config {
     struct vs_id cluster;
     int64_t born_ns; /* time of creation in nanoseconds since 1970 */
     uint32_t root_uid, root_gid;
-    unsigned format; /* the first cluster format; 0 means FORMAT_NEWEST */
     uint16_t pid;
 };
 

@@ -6,7 +6,6 @@
 #include "common/os/memory_size.h"
 #include "common/os/thread.h"
 #include "meta/model/entry.h"
-#include "meta/model/format.h"
 #include "meta/names/feed.h"
 #include "meta/replica/journal_member_impl.h"
 #include <stdlib.h>
@@ -417,7 +416,6 @@ static int member_load_slot(void *arg, uint64_t slot, const struct paxos_ballot 
     struct journal_entry *e = NULL;
     int r;
 
-    member_note_entry(m, entry, entry_len);
     if (slot < m->journal.first)
         return 0; /* This slot is older than the snapshot of the namespace. */
     if (entry_len > 0) {
@@ -509,7 +507,6 @@ static void member_init(struct journal_member *m, const struct journal_member_co
     const struct acceptor_identity *id = acceptor_identity(config->store);
 
     m->config = *config;
-    m->format = config->set.count == 1 ? FORMAT_NEWEST : FORMAT_OLDEST;
     m->config.ring = config->ring > 0 ? config->ring : JOURNAL_MEMBER_RING;
     m->config.kept = config->kept > 0 ? config->kept : JOURNAL_MEMBER_KEPT;
     m->head = (struct paxos_head){ .cluster = id->cluster, .pid = id->pid, .inc = id->inc };

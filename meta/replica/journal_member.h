@@ -111,15 +111,6 @@ void journal_member_no_snapshot(struct journal_member *m);
  * must not call this. */
 void journal_member_configure(struct journal_member *m, const struct member_set *set, bool open);
 
-/* Return the cluster format (meta/model/format.h), in which changes are proposed: the newest one of
- * any entry that this replica has loaded or applied, or that it was raised to. */
-unsigned journal_member_format(struct journal_member *m);
-/* Return the newest format of any entry that this replica has loaded or applied. Unlike a format
- * that was only raised, it rules out a downgrade. */
-unsigned journal_member_entry_format(struct journal_member *m);
-/* Raise the cluster format, which every member must support. A lower one is ignored. */
-void journal_member_raise_format(struct journal_member *m, unsigned format);
-
 /* Return the pid of the leader; 0 if it is unknown. */
 uint32_t journal_member_leader(struct journal_member *m);
 uint64_t journal_member_applied(struct journal_member *m);

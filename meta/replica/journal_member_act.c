@@ -129,8 +129,6 @@ static void act_apply(struct journal_member *m, const struct journal_apply *a)
 
     if (a->token == MEMBER_TOKEN_RUN)
         r = NULL;
-    if (a->entry != NULL)
-        member_note_entry(m, a->entry->bytes, a->entry->len);
     m->applying[a->slot % JOURNAL_APPLIES_MAX] = journal_entry_get(a->entry);
     if (!m->applies_here || !journal_applier_run(m->applier, a->slot, a->entry, r))
         journal_applier_add(m->applier, a->slot, a->entry, r);

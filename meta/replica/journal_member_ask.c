@@ -4,47 +4,15 @@
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "meta/model/entry.h"
-#include "meta/model/format.h"
 #include "meta/replica/journal_member_impl.h"
 
-unsigned journal_member_format(struct journal_member *m)
-{
-    return m->format;
-}
-
-unsigned journal_member_entry_format(struct journal_member *m)
-{
-    return m->entry_format;
-}
-
-static void raise_to(_Atomic unsigned *value, unsigned format)
-{
-    unsigned current = *value;
-
-    while (current < format && !atomic_compare_exchange_weak(value, &current, format))
-        continue;
-}
-
-void journal_member_raise_format(struct journal_member *m, unsigned format)
-{
-    raise_to(&m->format, format);
-}
-
-void member_note_entry(struct journal_member *m, const uint8_t *entry, size_t len)
-{
-    raise_to(&m->format, ns_entry_format(entry, len));
-    raise_to(&m->entry_format, ns_entry_format(entry, len));
-}
-
-/* Encode the entry in the cluster format. The ids of a session belong to the replica that proposes
- * it. */
+/* The ids of a session belong to the replica that proposes it. */
 static int member_encode(struct journal_member *m, struct meta_req *r, struct journal_entry **ret)
 {
     struct ns_entry entry = *r->entry;
-    int err = format_fit(&entry, m->format);
+    int err;
 
-    if (err < 0)
-        return err;
+    entry.old_format = 0; /* A request cannot choose the rules of an earlier release. */
     if (entry.kind == NS_E_SESSION_OPEN && entry.pid == 0) {
         entry.pid = (uint16_t)m->head.pid;
         entry.inc = m->head.inc;
@@ -76,8 +44,7 @@ static bool needs_run(const struct journal_member *m)
 {
     const bool takes_changes = m->journal.role == JOURNAL_LEADING && m->journal.is_open;
 
-    return takes_changes && m->format >= FORMAT_RUNS &&
-           paxos_ballot_cmp(&m->run_ballot, &m->journal.ballot) != 0;
+    return takes_changes && paxos_ballot_cmp(&m->run_ballot, &m->journal.ballot) != 0;
 }
 
 /* A leader cannot know whether its journal was rolled back, so it begins a run before its first

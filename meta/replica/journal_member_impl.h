@@ -58,8 +58,6 @@ struct journal_member {
     struct paxos_ballot run_ballot; /* with which this replica has last proposed an entry RUN */
     _Atomic uint64_t applied_seen, commit_seen, epoch_seen;
     _Atomic int failed_seen;
-    _Atomic unsigned format; /* the cluster format; it only grows */
-    _Atomic unsigned entry_format;
 
     pthread_mutex_t lock;
     pthread_cond_t wake;
@@ -104,7 +102,5 @@ void member_on_reads(struct journal_member *m, struct vs_list *reads);
 void member_batch_written(struct acceptor_job *job, int err);
 int member_batch_fill(struct acceptor_job *job, struct acceptor_store *store);
 void member_batch_free(struct member_batch *b);
-/* Raise the formats to that of an entry that was loaded or applied. */
-void member_note_entry(struct journal_member *m, const uint8_t *entry, size_t len);
 
 #endif

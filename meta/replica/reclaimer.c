@@ -385,8 +385,7 @@ static int reclaimer_pass(struct reclaimer *c)
     int r = 0;
 
     if (!c->has_sweep) {
-        if (journal_member_entry_format(m->journal) < RECLAIMER_FORMAT ||
-            disk_space_is_full(m->space))
+        if (disk_space_is_full(m->space))
             return 0;
         r = sweep_load(c);
     }

@@ -13,8 +13,6 @@
 #ifndef VS_META_REPLICA_RECLAIMER_H
 #define VS_META_REPLICA_RECLAIMER_H
 
-#define RECLAIMER_FORMAT 4u /* the first cluster format in which registers are reclaimed */
-
 struct meta_replica;
 struct reclaimer;
 

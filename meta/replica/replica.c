@@ -63,8 +63,8 @@ int replica_read_locally(struct meta_replica *m, struct meta_req *r)
         return read_registers(m, r);
     if (r->op == META_SCAN && r->scan == META_SCAN_REGISTERS)
         return replica_list_own(m, r);
-    if (replica_asks_for_property(r))
-        return replica_read_property(m, r);
+    if (replica_asks_for_small_files(r))
+        return replica_read_small_files(m, r);
     if (r->op == META_GETXATTR && r->ino == CHUNK_SUMS_INO)
         return acceptor_sums_answer(m->dir.store, r->name, r->name_len, &r->bytes);
     if (r->op == META_SNAPSHOT)
@@ -332,7 +332,6 @@ static int open_dir(struct meta_replica *m, const struct meta_replica_config *c)
                                       .born_ns = c->born_ns,
                                       .root_uid = c->root_uid,
                                       .root_gid = c->root_gid,
-                                      .format = c->format,
                                       .pid = c->pid };
     int r = meta_dir_open(&m->dir, &config);
     const struct acceptor_identity *id;

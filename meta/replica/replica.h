@@ -33,7 +33,6 @@ struct meta_replica_config {
     struct vs_id cluster;
     int64_t born_ns; /* with `create`: time of the first entry in nanoseconds since 1970 */
     uint32_t root_uid, root_gid;
-    unsigned format; /* with `create`: the first cluster format; 0 means FORMAT_NEWEST */
     /* id of this replica, which is checked at the open. 0 accepts any, if there is one member and
      * `create` is false. */
     uint16_t pid;
@@ -112,12 +111,5 @@ struct meta_replica_state {
 bool meta_replica_members(struct meta_replica *m, struct member_set *ret);
 
 void meta_replica_state(struct meta_replica *m, struct meta_replica_state *ret);
-
-/* Return the cluster format (meta/model/format.h) as far as this replica knows. A change that
- * cannot be expressed in it ends with -EOPNOTSUPP. */
-unsigned meta_replica_format(struct meta_replica *m);
-/* Use a newer format, which every member must support. The next entry that this replica proposes
- * makes that durable. */
-void meta_replica_raise_format(struct meta_replica *m, unsigned format);
 
 #endif

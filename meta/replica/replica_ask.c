@@ -11,7 +11,6 @@
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 #include "meta/client/wire.h"
-#include "meta/model/format.h"
 #include "meta/model/record.h"
 #include "meta/names/read.h"
 #include "meta/replica/replica_impl.h"
@@ -283,17 +282,9 @@ static unsigned pass_ms(const struct replica_ask *a)
 static int pass_encode(struct replica_ask *a)
 {
     struct meta_req request = *a->r;
-    struct ns_entry entry = a->entry;
 
-    if (request.op == META_CHANGE) {
-        /* The leader may be of a version that proposes entries as it gets them. */
-        int r = format_fit(&entry, journal_member_format(a->m->journal));
-
-        if (r < 0)
-            return r;
-        format_mark(&entry, format_needed(&entry));
-        request.entry = &entry;
-    }
+    if (request.op == META_CHANGE)
+        request.entry = &a->entry;
     request.answer_locally = true;
     a->frame.len = 0;
     return meta_wire_ask(&request, &a->m->client.cluster, &a->frame);

@@ -31,6 +31,8 @@ static int status_of(const struct http_request *req)
     case -EMSGSIZE:
     case -ECONNREFUSED:
         return req->status;
+    case -VS_EOTHER_FORMAT:
+        return -ECONNREFUSED;
     case -EAGAIN:
     case -ENOMEM:
         return -EAGAIN;

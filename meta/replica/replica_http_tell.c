@@ -154,7 +154,8 @@ static void post_done(struct http_request *req)
         vs_counter_add(&p->http->count->failed, post->frames);
     pthread_mutex_lock(&p->lock);
     lane->failures = answered ? 0 : lane->failures + 1;
-    if (req->status == -ECONNREFUSED || req->status == -ECONNRESET)
+    if (req->status == -ECONNREFUSED || req->status == -ECONNRESET ||
+        req->status == -VS_EOTHER_FORMAT)
         lane->not_before_ns = now_ns + REPLICA_HTTP_PAUSE_MS * VS_NS_PER_MS;
     post->busy = false;
     lane->under_way--;

@@ -96,8 +96,8 @@ int replica_list_own(struct meta_replica *m, struct meta_req *r);
 /* Answer META_OPEN from this replica's state; in meta/replica/replica_open_file.c. */
 int replica_open_file(struct meta_replica *m, struct meta_req *r);
 
-/* Recognize and answer a request for FORMAT_XATTR or SMALL_FILES_XATTR. */
-bool replica_asks_for_property(const struct meta_req *r);
-int replica_read_property(struct meta_replica *m, struct meta_req *r);
+/* Recognize and answer a request for SMALL_FILES_XATTR. */
+bool replica_asks_for_small_files(const struct meta_req *r);
+int replica_read_small_files(struct meta_replica *m, struct meta_req *r);
 
 #endif

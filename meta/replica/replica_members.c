@@ -1,7 +1,6 @@
 /* Finds out the members of a replica's cluster: its acceptor has stored them, or they are given
  * when the replica is made. Also handles changes of the members. */
 #include "common/base/err.h"
-#include "meta/model/format.h"
 #include "meta/names/small_files.h"
 #include "meta/replica/replica_impl.h"
 #include <string.h>
@@ -120,36 +119,17 @@ void replica_heard(struct journal_link *l, uint64_t epoch, uint32_t from)
         membership_heard(membership, epoch, from);
 }
 
-unsigned meta_replica_format(struct meta_replica *m)
+bool replica_asks_for_small_files(const struct meta_req *r)
 {
-    return journal_member_format(m->journal);
+    return r->op == META_GETXATTR && r->ino == SMALL_FILES_INO &&
+           r->name_len == strlen(SMALL_FILES_XATTR) &&
+           memcmp(r->name, SMALL_FILES_XATTR, r->name_len) == 0;
 }
 
-void meta_replica_raise_format(struct meta_replica *m, unsigned format)
+int replica_read_small_files(struct meta_replica *m, struct meta_req *r)
 {
-    journal_member_raise_format(m->journal, format);
-}
+    const uint8_t value = disk_space_sends_small_files_to_nodes(m->space);
 
-static bool asks_for(const struct meta_req *r, const char *name)
-{
-    return r->op == META_GETXATTR && r->ino == FORMAT_XATTR_INO && r->name_len == strlen(name) &&
-           memcmp(r->name, name, r->name_len) == 0;
-}
-
-bool replica_asks_for_property(const struct meta_req *r)
-{
-    return asks_for(r, FORMAT_XATTR) || asks_for(r, SMALL_FILES_XATTR);
-}
-
-int replica_read_property(struct meta_replica *m, struct meta_req *r)
-{
-    /* Until an entry records a raised format, another replica could still be downgraded. */
-    const unsigned format =
-        m->is_alone ? journal_member_format(m->journal) : journal_member_entry_format(m->journal);
-    uint8_t value = (uint8_t)format;
-
-    if (asks_for(r, SMALL_FILES_XATTR))
-        value = format >= FORMAT_SMALL_FILES && disk_space_sends_small_files_to_nodes(m->space);
     r->bytes.len = 0;
     return vs_buf_append(&r->bytes, &value, sizeof(value), sizeof(value));
 }

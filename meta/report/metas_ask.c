@@ -77,6 +77,7 @@ static void ask_round(struct http_client *client, const struct vs_id *cluster,
         struct meta_replica_status *m = asked[i];
 
         m->reachable = m->leads = m->has_leader = false;
+        m->has_other_format = asks[i].status == -VS_EOTHER_FORMAT;
         if (asks[i].status < 0)
             snprintf(m->why, sizeof(m->why), "%s",
                      asks[i].status == -ENOENT ? "it was never started"

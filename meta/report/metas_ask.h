@@ -37,6 +37,7 @@ struct meta_replica_status {
     int disk_error;
     bool is_emptied;        /* it has lost its state, and was started with --new */
     bool has_other_history; /* it is refused, because the others have another history */
+    bool has_other_format;  /* it responds, but is not `reachable` for that reason */
     bool leads;             /* it is the leader of a majority, or the only replica */
     bool has_leader;        /* it votes, and hears from a leader */
     bool is_in_step;        /* it also has applied what the leader had when the inquiry began */

@@ -13,6 +13,7 @@ static void list_problems(const struct verdict_facts *f, struct problem_list *p)
     /* While the library is down, most other facts are missing or outdated. */
     static verdict_rule_fn *const outages[] = {
         verdict_rule_mount_silent,
+        verdict_rule_other_format,
         verdict_rule_metadata_down,
         verdict_rule_metadata_old,
     };

@@ -87,7 +87,7 @@ void verdict_remedy_check_disk(struct problem_list *p, bool is_on_this_machine);
 
 verdict_rule_fn verdict_rule_mount_silent, verdict_rule_metadata_down, verdict_rule_metadata_disk,
     verdict_rule_metadata_full, verdict_rule_change_error, verdict_rule_replica_down,
-    verdict_rule_replica_apart, verdict_rule_certificates;
+    verdict_rule_replica_apart, verdict_rule_other_format, verdict_rule_certificates;
 verdict_rule_fn verdict_rule_metadata_old, verdict_rule_metadata_unconfirmed,
     verdict_rule_other_history, verdict_rule_log_stalled, verdict_rule_deletion_hold;
 

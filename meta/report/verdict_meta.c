@@ -1,6 +1,7 @@
 /* verdict_meta: the rules of the verdict that concern the mount and the metadata. */
 #include "common/base/err.h"
 #include "common/cluster/file.h"
+#include "common/http/cluster_format.h"
 #include "meta/report/verdict_impl.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +11,7 @@ typedef bool replica_test_fn(const struct meta_replica_status *m);
 
 static bool is_down(const struct meta_replica_status *m)
 {
-    return !m->reachable;
+    return !m->reachable && !m->has_other_format;
 }
 
 static bool is_full(const struct meta_replica_status *m)
@@ -37,6 +38,11 @@ static bool is_emptied(const struct meta_replica_status *m)
 static bool has_other_history(const struct meta_replica_status *m)
 {
     return m->reachable && m->has_other_history;
+}
+
+static bool has_other_format(const struct meta_replica_status *m)
+{
+    return m->has_other_format;
 }
 
 static bool is_leader(const struct meta_replica_status *m)
@@ -152,6 +158,44 @@ void verdict_rule_mount_silent(const struct verdict_facts *f, struct problem_lis
     problem_add_consequence(p, "Its process is stopped, or waits for a disk or the metadata");
     problem_add_remedy(p, "To see which (STAT is T or D), run:");
     problem_add_command(p, "ps -C vstackfs -o pid,stat,args");
+}
+
+static struct verdict_group nodes_of_other_format(const struct verdict_facts *f)
+{
+    struct verdict_group g = { .count = 0 };
+
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n))
+        if (strstr(text_of(n, "why"), vs_err_text(-VS_EOTHER_FORMAT)) != NULL)
+            verdict_group_add(&g, text_of(n, "id"));
+    return g;
+}
+
+/* Without a majority this is the only outage that is reported, because the remedies of the others
+ * are for replicas that are lost. */
+void verdict_rule_other_format(const struct verdict_facts *f, struct problem_list *p)
+{
+    const struct verdict_group replicas = replicas_that(f, has_other_format);
+    const struct verdict_group nodes = nodes_of_other_format(f);
+    const bool is_outage = replicas.count > 0 && replicas_that(f, is_leader).count == 0;
+
+    if (replicas.count == 0 && nodes.count == 0)
+        return;
+    problem_begin(p, is_outage ? VERDICT_DOWN : VERDICT_DEGRADED, "other_format",
+                  "The members run releases with different cluster formats");
+    if (replicas.count > 0)
+        problem_add_consequence(p, "Replica%s %s %s not used", plural(replicas.count),
+                                replicas.names, is_are(replicas.count));
+    if (nodes.count > 0)
+        problem_add_consequence(p, "Node%s %s %s not used", plural(nodes.count), nodes.names,
+                                is_are(nodes.count));
+    if (!f->is_local_cluster) {
+        problem_add_remedy(p, "Nothing is lost; " CLUSTER_FORMAT_REMEDY ".");
+        return;
+    }
+    problem_add_remedy(p, "To restart all daemons with this release, run:");
+    verdict_add_local_command(f, p, "down");
+    problem_add_remedy(p, "Then run:");
+    verdict_add_local_command(f, p, "up");
 }
 
 /* Name the most likely reason why metadata that has a majority does not respond. */

@@ -7,7 +7,6 @@
 #include "common/base/rand.h"
 #include "meta/acceptor/codec.h"
 #include "meta/model/entry.h"
-#include "meta/model/format.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "meta/names/read.h"
@@ -237,9 +236,7 @@ static int rebuild_journal(struct meta_rebuild *b, const struct ns_state *state)
 {
     struct acceptor_identity id = { .cluster = state->cluster, .pid = b->pid, .inc = b->inc };
     struct acceptor_journal journal = { .promised = rebuild_ballot, .first = state->slot };
-    /* Metadata with runs must begin the next one before its first change. */
-    const struct ns_entry nothing = { .kind = NS_E_NOP,
-                                      .rules = state->first_run != 0 ? FORMAT_RUNS - 1 : 0 };
+    const struct ns_entry nothing = { .kind = NS_E_NOP };
     uint8_t key[ACCEPTOR_SLOT_KEY_BYTES];
     struct vs_buf entry = { 0 };
     int r = ns_entry_encode(&nothing, &entry);

@@ -232,6 +232,7 @@ int salvage_applier_renew(struct salvage *s)
 
     if (r < 0)
         return r;
+    ns_apply_set_salvaging(apply);
     ns_apply_free(s->apply);
     s->apply = apply;
     return 0;
@@ -262,7 +263,7 @@ int salvage_base_stamp(struct salvage *s, uint64_t ino, struct stamp stamp)
     struct ns_inode i;
     int r;
 
-    if (s->history.state.first_run == 0) /* Older versions must be able to read the result. */
+    if (s->history.state.first_run == 0) /* Without runs, no inode has a stamp. */
         return 0;
     r = ns_read_record(s->rebuild.ns, &key, NULL, &i);
     if (r < 0)
@@ -290,7 +291,7 @@ int salvage_apply(struct salvage *s, struct ns_entry *e, struct ns_answer *ret)
 int salvage_edit(struct salvage *s, salvage_edit_fn *edit, void *arg)
 {
     const struct ns_key key = ns_key(NS_T_STATE);
-    struct ns_tx tx = { .kv = s->rebuild.ns };
+    struct ns_tx tx = { .kv = s->rebuild.ns, .is_salvaging = true };
     int r = kv_batch_new(&tx.batch);
 
     if (r == 0)

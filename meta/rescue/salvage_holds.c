@@ -165,7 +165,6 @@ static int records_mark(struct ns_tx *tx, void *arg)
     int r;
 
     m->tx = tx;
-    tx->rules = TRASH_GUARD_FORMAT - 1; /* These know all policies and protections. */
     if (!ns_trash_load(tx, &m->trash))
         return 0;
     r = kv_scan(tx->kv, from.b, from.len, to.b, to.len, marking_item, m);

@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/client/root_attr.h"
-#include "meta/model/format.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -168,10 +167,6 @@ int redundancy_config_change(struct meta_client *meta, const struct vs_clock *cl
         r = redundancy_rules_check(&rules, &old, domains, why);
     if (r == 0)
         r = rules_write(meta, clock, &rules);
-    if (r == -EOPNOTSUPP)
-        return vs_explain(r, why,
-                          "for this scheme all replicas must be up and run V-Stack %s or later",
-                          format_version(FORMAT_NEWEST));
     if (r == 0)
         *ret = rules;
     return r;

@@ -104,15 +104,14 @@ int undo_library_apply(struct undo_library *l, struct ns_entry e)
     struct ns_answer answer;
     int r;
 
-    e.rules = NS_RULES;
     e.now.s = START_S + (int64_t)++l->slot;
     r = ns_apply_entry(l->apply, l->slot, &e, &answer);
     VS_ASSERT(r == 0);
     world_mix(l->w, (uint64_t)answer.status);
     if (answer.status == 0 && answer.replaced.ino != 0 && answer.replaced.nlink == 0) {
-        const struct ns_entry forget = {
-            .kind = NS_E_FORGET, .rules = NS_RULES, .now = e.now, .ino = answer.replaced.ino
-        };
+        const struct ns_entry forget = { .kind = NS_E_FORGET,
+                                         .now = e.now,
+                                         .ino = answer.replaced.ino };
 
         r = ns_apply_entry(l->apply, ++l->slot, &forget, &answer);
         VS_ASSERT(r == 0);

@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/http/cluster_format.h"
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -200,7 +201,7 @@ const char *script_header(struct script_conn *c, const char *name)
     return "";
 }
 
-bool script_send(struct script_conn *c, const void *bytes, size_t len)
+static bool send_all(struct script_conn *c, const void *bytes, size_t len)
 {
     const char *pos = bytes;
 
@@ -213,6 +214,27 @@ bool script_send(struct script_conn *c, const void *bytes, size_t len)
         len -= (size_t)n;
     }
     return true;
+}
+
+bool script_send(struct script_conn *c, const void *bytes, size_t len)
+{
+    static const char header[] = CLUSTER_FORMAT_LINE "\r\n";
+    const bool is_head = len > 5 && memcmp(bytes, "HTTP/", 5) == 0;
+    const char *line_end = is_head && !c->omits_format ? memchr(bytes, '\n', len) : NULL;
+    size_t line_len;
+    char *whole;
+    bool is_sent;
+
+    if (line_end == NULL)
+        return send_all(c, bytes, len);
+    line_len = (size_t)(line_end + 1 - (const char *)bytes);
+    whole = malloc(len + sizeof(header));
+    VS_ASSERT(whole != NULL);
+    memcpy(mempcpy(mempcpy(whole, bytes, line_len), header, sizeof(header) - 1), line_end + 1,
+           len - line_len);
+    is_sent = send_all(c, whole, len + sizeof(header) - 1);
+    free(whole);
+    return is_sent;
 }
 
 bool script_say(struct script_conn *c, const char *fmt, ...)

@@ -22,6 +22,7 @@ struct script_conn {
     uint8_t *body;                   /* of it; owned */
     size_t body_bytes;
     void *arg;
+    bool omits_format; /* see script_send() */
 };
 
 typedef void http_script_fn(struct script_conn *c);
@@ -37,7 +38,7 @@ unsigned http_script_accepted(struct http_script *s);
 bool script_read(struct script_conn *c);
 /* The request's header, its value only, or "" . Static storage per connection thread. */
 const char *script_header(struct script_conn *c, const char *name);
-/* False when the peer is gone. */
+/* False when the peer is gone. A status line is followed by the header of the cluster format. */
 bool script_say(struct script_conn *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 bool script_send(struct script_conn *c, const void *bytes, size_t len);
 /* Close with RST. */

@@ -67,7 +67,7 @@ int nsf_do(struct nsf *f, struct ns_entry *e)
 
     f->now.s++;
     e->now = f->now;
-    e->rules = f->first_rules ? 0 : f->format != 0 ? (uint8_t)(f->format - 1) : NS_RULES;
+    e->old_format = f->first_rules ? 1 : (uint8_t)f->format;
     r = ns_entry_encode(e, &bytes);
     if (r < 0) {
         vs_buf_close(&bytes);

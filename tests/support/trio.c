@@ -38,7 +38,6 @@ static void trio_open(struct trio *t, uint32_t pid, bool create)
                                           .ring = t->ring,
                                           .kept = t->kept,
                                           .reclaim_ms = t->reclaim_ms,
-                                          .format = t->format,
                                           .clock = &t->clock[pid - 1].clock,
                                           .link = link_mem_of(t->link, pid),
                                           .must_reopen = trio_late,
@@ -84,13 +83,12 @@ struct trio *trio_new(unsigned members, bool on_disk)
     return trio_open_all(trio_make(members, on_disk), 0);
 }
 
-struct trio *trio_new_reclaiming(unsigned members, uint32_t ring, uint32_t kept, unsigned format)
+struct trio *trio_new_reclaiming(unsigned members, uint32_t ring, uint32_t kept)
 {
     struct trio *t = trio_make(members, true);
 
     t->ring = ring;
     t->kept = kept;
-    t->format = format;
     t->reclaim_ms = 10;
     return trio_open_all(t, 0);
 }

@@ -16,7 +16,7 @@ struct trio {
     bool on_disk;
     const _Atomic int *is_stopping; /* of trio_join(); NULL: never */
     uint32_t ring, kept;            /* slots; 0: as always */
-    unsigned reclaim_ms, format;    /* of struct meta_replica_config */
+    unsigned reclaim_ms;            /* of struct meta_replica_config */
     unsigned fence_ms, known_ms;    /* of trio_join() */
     uint64_t rest;                  /* registers that the last newcomer took behind the fence */
     char home[TEMP_DIR_BYTES];
@@ -29,8 +29,8 @@ struct trio {
 struct trio *trio_new(unsigned members, bool on_disk);
 /* The same, on disk, with so few slots that a replica is soon away for too long. */
 struct trio *trio_new_short(unsigned members, uint32_t ring, uint32_t kept);
-/* The same in a cluster format (0: the newest), with replicas that reclaim deleted registers. */
-struct trio *trio_new_reclaiming(unsigned members, uint32_t ring, uint32_t kept, unsigned format);
+/* The same with replicas that reclaim deleted registers. */
+struct trio *trio_new_reclaiming(unsigned members, uint32_t ring, uint32_t kept);
 /* In memory; only replica 1 can lead, until link_mem_pin_leader() is called again. */
 struct trio *trio_new_pinned(unsigned members);
 void trio_free(struct trio *t);

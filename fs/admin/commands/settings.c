@@ -2,7 +2,6 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
-#include "meta/model/format.h"
 #include "meta/model/redundancy.h"
 #include <errno.h>
 #include <stdio.h>
@@ -78,7 +77,6 @@ int cli_redundancy_get(struct cli_args *a)
 static int explain(const char *path, const char *form, int err)
 {
     struct vs_form set = { .place = VS_PLACE_ANY };
-    char or_version[128] = "";
     bool is_bucket;
 
     if (redundancy_set_parse(form, strlen(form), &set) < 0)
@@ -87,15 +85,11 @@ static int explain(const char *path, const char *form, int err)
             "parity, up to 12+4), optionally followed by @disk or @bucket",
             form);
     is_bucket = set.place == VS_PLACE_BUCKET;
-    if (set.red.k > FORMAT_1_K_MAX)
-        snprintf(or_version, sizeof(or_version),
-                 ". If there are enough, upgrade all replicas to V-Stack %s or later",
-                 format_version(2));
     if (err == EOPNOTSUPP)
         return cli_fail("%s: needs %d %s that fail independently, and there are fewer; nothing was "
-                        "changed; vstackfs node add %s adds one%s",
+                        "changed; vstackfs node add %s adds one",
                         form, set.red.k + set.red.m, is_bucket ? "buckets" : "disks or machines",
-                        is_bucket ? "s3://BUCKET --endpoint URL" : "DIR", or_version);
+                        is_bucket ? "s3://BUCKET --endpoint URL" : "DIR");
     if (err == EPERM && redundancy_is_single_parity(&set.red))
         return cli_fail(
             "%s: survives the loss of only one disk; nothing was changed; to accept this, "

@@ -42,7 +42,13 @@ static int probe_all(struct probe *probes, unsigned count, const struct vs_id *c
             probes[i].health = asks[i].json;
         else
             vs_json_free(asks[i].json);
-    return 0;
+    /* Such a member is running, so it must not be taken for lost. */
+    for (unsigned i = 0; i < count; i++)
+        if (asks[i].status == -VS_EOTHER_FORMAT)
+            r = -VS_EOTHER_FORMAT;
+    for (unsigned i = 0; r < 0 && i < count; i++)
+        vs_json_free(vs_take(&probes[i].health));
+    return r;
 }
 
 int survey_replicas(const struct machine_list *list, const struct vs_id *cluster,

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/version.h"
+#include "common/http/cluster_format.h"
 #include "common/os/conf.h"
 #include "common/os/log_file.h"
 #include "common/os/log_queue.h"
@@ -137,6 +138,17 @@ struct successor {
     struct link_message message;
 };
 
+/* All members of a cluster change their format together. A format may also need what the kernel
+ * negotiates only for a new mount, such as shared locks. */
+static int check_cluster_format(struct successor *w)
+{
+    if (w->options.fs.cluster_file == NULL || handover_header()->cluster_format == CLUSTER_FORMAT)
+        return 0;
+    return vs_explain(-VS_EOTHER_FORMAT, w->why,
+                      "it has another cluster format; install it on every machine, restart all "
+                      "replicas and nodes, and then unmount and mount again");
+}
+
 /* Do all that is possible while the previous worker still serves. */
 static int successor_prepare(struct successor *w, int argc, char **argv)
 {
@@ -159,6 +171,8 @@ static int successor_prepare(struct successor *w, int argc, char **argv)
         snprintf(w->why, sizeof(w->why), "release %s needs a new mount", vs_version());
     if (r == 0)
         r = mount_options_parse(&w->options, argc, argv, w->why);
+    if (r == 0)
+        r = check_cluster_format(w);
     w->options.key.may_ask = false;
     w->fs.opt = w->options.fs;
     w->fs.opt.existing = true;

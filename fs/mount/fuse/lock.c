@@ -440,10 +440,6 @@ int fuse_locks_start(struct vsfs *fs)
 
     if (!fuse_locks_are_shared(fs))
         return 0;
-    if (handover_header() != NULL && handover_header()->version < HANDOVER_VERSION_LOCKS)
-        vs_warn("mount %s: an earlier version has mounted it, so its file locks do not exclude "
-                "other mounts -> unmount it, and mount it again",
-                fs->opt.mountpoint);
     locks.fs = fs;
     locks.is_cancelled = false;
     r = vs_exec_start(&locks.exec, "locks", LOCK_THREADS);

@@ -2,6 +2,7 @@
  * that are mapped one by one, so that a record never moves. */
 #include "fs/mount/inode/handover.h"
 #include "common/base/cleanup.h"
+#include "common/http/cluster_format.h"
 #include <errno.h>
 #include <stdatomic.h>
 #include <string.h>
@@ -55,6 +56,7 @@ int handover_create(void)
     if (memory.header == NULL)
         return -ENOMEM;
     memory.header->version = HANDOVER_VERSION;
+    memory.header->cluster_format = CLUSTER_FORMAT;
     fd = -1;
     return memory.fd;
 }

@@ -21,11 +21,10 @@
 /* Version 2 has the same layout. It says that the kernel enforces ACLs and leaves the umask to the
  * worker, so a worker of version 1 must not take over. Version 3 likewise says that it leaves the
  * file locks of a cluster to the worker. The other direction works. */
-#define HANDOVER_VERSION       3
-#define HANDOVER_VERSION_LOCKS 3
-#define HANDOVER_NAME_BYTES    255
-#define HANDOVER_INIT_BYTES    256
-#define HANDOVER_ANNOUNCERS    8
+#define HANDOVER_VERSION    3
+#define HANDOVER_NAME_BYTES 255
+#define HANDOVER_INIT_BYTES 256
+#define HANDOVER_ANNOUNCERS 8
 
 /*            id           target                  parent       count
  * INODE      node id      file of an inbox node   directory    the kernel's lookups
@@ -89,6 +88,7 @@ struct handover_header {
     /* process ids of the last announcers (fs/mount/inode/announce.h), a ring */
     _Atomic uint32_t announcer_count;
     _Atomic int32_t announcers[HANDOVER_ANNOUNCERS];
+    uint32_t cluster_format; /* of the program that has mounted; 0 up to version 1.2 */
 };
 
 /* Create and map the memory, in the supervisor. Returns its descriptor or a negative errno. */

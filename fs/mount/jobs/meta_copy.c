@@ -394,7 +394,7 @@ static bool copy_is_due(struct meta_copy *m, const struct meta_tail_state *t)
         return true;
     if (!t->is_complete)
         return t->is_missed || now_ns - t->since_ns >= META_COPY_REST_S * VS_NS_PER_S;
-    if (t->lacks_effects && t->allows_effects)
+    if (t->lacks_effects)
         return true;
     return t->stored > META_COPY_TAIL_BYTES && t->stored > 2 * copy_bytes(m);
 }
@@ -453,10 +453,9 @@ static bool copy_at_stop(struct meta_copy *m, const struct meta_tail_state *t)
     struct store_set *stores = &m->fs->stores;
     const bool lacks_change = (!t->is_complete && t->is_missed) || copy_has_old_keys(m, t);
     const bool may_succeed = m->failures == 0 || store_set_up_count(stores) == stores->count;
-    const bool lacks_effects = t->lacks_effects && t->allows_effects;
     struct meta_backup_result made;
 
-    if ((lacks_change || lacks_effects || copy_may_be_damaged(m)) && may_succeed &&
+    if ((lacks_change || t->lacks_effects || copy_may_be_damaged(m)) && may_succeed &&
         copy_with_tail(m->fs, NULL, &made) == 0)
         return true;
     return !lacks_change && t->needed_ns == 0;

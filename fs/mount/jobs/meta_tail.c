@@ -251,8 +251,7 @@ static void point_store(struct meta_tail *t, uint64_t slots)
 {
     VS_LOCK_SCOPE(&t->writing);
     const struct meta_tail_state s = meta_tail_state(t);
-    const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes,
-                                       !s.lacks_effects && s.allows_effects };
+    const struct tail_resume point = { t->number, s.durable, s.stored, t->nodes, !s.lacks_effects };
     const bool has_new_keys = t->point.slot < s.keys_slot && s.keys_slot <= point.slot;
 
     /* Keys that are newer than the copy call for a new one, which the next start must notice. */
@@ -291,8 +290,7 @@ static void tail_resume(struct meta_tail *t)
                                          .since_ns = vs_now_ns(&vs_clock_system),
                                          .stored = point.stored,
                                          .durable = point.slot,
-                                         .lacks_effects = !point.has_effects,
-                                         .allows_effects = t->state.allows_effects };
+                                         .lacks_effects = !point.has_effects };
 }
 
 static void copy_in_place(struct meta_tail *t, uint64_t slot)
@@ -406,8 +404,6 @@ static int follow(struct meta_tail *t, uint32_t wait_ms)
                             META_TAIL_PENDING_BYTES + TAIL_ENTRY_BYTES_MAX);
     if (err == 0) {
         t->seen = r.slot;
-        if (!t->state.allows_effects)
-            t->state.allows_effects = tail_allows_effects(r.bytes.data, r.bytes.len);
         if (keys_slot != 0)
             t->state.keys_slot = keys_slot;
         t->state.is_missed = t->state.is_missed || (needed && !t->state.is_complete);

@@ -71,7 +71,6 @@ struct meta_tail_state {
     uint64_t keys_slot;
     /* A reader that needs the effects would stop at a record that is newer than the copy. */
     bool lacks_effects;
-    bool allows_effects; /* by the format of the cluster */
 };
 struct meta_tail_state meta_tail_state(struct meta_tail *t);
 

@@ -44,8 +44,7 @@ void tail_effects_fetch(struct meta_client *meta, struct tail_record *rec, struc
     const uint64_t after = tail_skip_dispensable(rec->entries, rec->entries_len, rec->after);
     const size_t room = TAIL_RECORD_BYTES_MAX - TAIL_HEAD_BYTES - rec->entries_len;
 
-    if (!tail_allows_effects(rec->entries, rec->entries_len) ||
-        effects_read(meta, after, rec->upto, room, memory) < 0)
+    if (effects_read(meta, after, rec->upto, room, memory) < 0)
         return;
     rec->has_effects = true;
     rec->effects = memory->data;

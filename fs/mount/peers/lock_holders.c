@@ -245,9 +245,7 @@ static int send_lock(struct vsfs *fs, uint64_t ino, const struct file_lock *lock
 /* Say whether the metadata has not applied a LOCK, and never will. */
 static bool is_refusal(int r)
 {
-    const bool lacks_format = r == -EOPNOTSUPP || r == -VS_ENEWER;
-
-    return lacks_format || r == -EBUSY || r == -ESTALE || r == -ENOLCK;
+    return r == -EBUSY || r == -ESTALE || r == -ENOLCK;
 }
 
 /* Release all locks of a holder, or with inode 0 those of the mount. */

@@ -11,7 +11,6 @@
 #include "fs/mount/read/held.h"
 #include "fs/mount/write/orphan.h"
 #include "fs/mount/write/wfile.h"
-#include "ingest/put/digest.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -190,7 +189,6 @@ static void lease_turn(struct vs_worker *p)
     struct mount_lease *l = vs_container_of(p, struct mount_lease, turn);
 
     mount_lease_turn(l);
-    upload_env_check_format(l->fs->uploads); /* The replicas may have been upgraded. */
 }
 
 /* Keep the uploads of this mount alive, and wake the garbage collector for ids that other mounts

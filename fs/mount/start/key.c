@@ -8,7 +8,6 @@
 #include "common/os/text_file.h"
 #include "meta/client/root_attr.h"
 #include "meta/client/trash_read.h"
-#include "meta/model/format.h"
 #include <stdio.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -61,10 +60,6 @@ static int key_make(struct vsfs *fs, const struct key_source *source, char *why)
         return 0;
     crypt_key_free(fs->key);
     fs->key = NULL;
-    if (r == -EOPNOTSUPP)
-        return vs_explain(r, why,
-                          "cannot encrypt: all replicas must be up and run V-Stack %s or later",
-                          format_version(2));
     return vs_explain(r, why, "cannot create a key for this library: %s%s", vs_err_text(r),
                       r == -EEXIST ? "; another mount created one first, try again" : "");
 }

@@ -5,14 +5,18 @@
 #include "common/base/log.h"
 #include "common/cluster/file.h"
 #include "common/cluster/member_file.h"
+#include "common/http/cluster_format.h"
+#include "fs/mount/inode/handover.h"
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/store.h"
 #include "meta/client/http.h"
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
-#define THREADS 4 /* threads for callbacks, which decode answers and continue reads and uploads */
+#define THREADS        4 /* for callbacks, which decode answers and continue reads and uploads */
+#define FORMAT_RETRY_S 2
 
 struct data_metas {
     struct vs_exec *exec;
@@ -39,6 +43,11 @@ static void explain(const struct vsfs *fs, int r, char *why)
     else if (r == -ESTALE)
         vs_why_printf(
             why, "the metadata replicas in %.300s belong to another cluster; give the right file",
+            file);
+    else if (r == -VS_EOTHER_FORMAT)
+        vs_why_printf(
+            why,
+            "the metadata replicas of %.300s have another cluster format; " CLUSTER_FORMAT_REMEDY,
             file);
     else if (r == -VS_ENEWER || r == -EOPNOTSUPP)
         vs_why_printf(
@@ -147,7 +156,7 @@ static int record_nodes(struct vsfs *fs, bool *ret_created, char *why)
     return r;
 }
 
-int data_metas_open(struct vsfs *fs, bool *ret_created, char why[VS_WHY_BYTES])
+static int connect_replicas(struct vsfs *fs, bool *ret_created, char *why)
 {
     int r;
 
@@ -171,23 +180,6 @@ int data_metas_open(struct vsfs *fs, bool *ret_created, char why[VS_WHY_BYTES])
     return record_nodes(fs, ret_created, why);
 }
 
-void data_metas_close(struct vsfs *fs)
-{
-    struct data_metas *dm = fs->metas;
-
-    if (dm == NULL)
-        return;
-    meta_client_stop(fs->meta);
-    fs->meta = NULL;
-    fs->metas = NULL;
-    http_client_stop(dm->client);
-    vs_exec_stop(dm->exec);
-    pthread_mutex_destroy(&dm->lock);
-    free(dm);
-}
-
-/* ---- state of the replicas ---- */
-
 /* Return the replicas that were reported last, or those of cluster.json. */
 static unsigned metas_now(struct vsfs *fs, struct meta_replica_status metas[CLUSTER_METAS_MAX])
 {
@@ -209,6 +201,60 @@ static unsigned metas_now(struct vsfs *fs, struct meta_replica_status metas[CLUS
     }
     return now.count > 0 ? now.count : file->metas_count;
 }
+
+static bool has_replica_of_other_format(struct vsfs *fs)
+{
+    struct meta_replica_status metas[CLUSTER_METAS_MAX];
+    const unsigned count = metas_now(fs, metas);
+
+    metas_ask(fs->metas->client, &data_cluster_file(fs)->cluster, metas, count);
+    for (unsigned i = 0; i < count; i++)
+        if (metas[i].has_other_format)
+            return true;
+    return false;
+}
+
+/* A service waits for the other machines of an upgrade. A command that starts a mount in the
+ * background has a user who waits, and gets the reason at once. */
+int data_metas_open(struct vsfs *fs, bool *ret_created, char why[VS_WHY_BYTES])
+{
+    const bool may_wait = fs->opt.foreground && !handover_is_takeover();
+    bool is_waiting = false;
+
+    for (;;) {
+        int r = connect_replicas(fs, ret_created, why);
+
+        if (r == -VS_EDOWN && has_replica_of_other_format(fs)) {
+            r = -VS_EOTHER_FORMAT;
+            explain(fs, r, why);
+        }
+        /* The replicas are down for a moment while they are restarted. */
+        if (!may_wait || (r != -VS_EOTHER_FORMAT && !(is_waiting && r == -VS_EDOWN)))
+            return r;
+        if (!is_waiting)
+            vs_warn("mount %s: waiting, because %s", fs->opt.mountpoint, why);
+        is_waiting = true;
+        data_metas_close(fs);
+        sleep(FORMAT_RETRY_S);
+    }
+}
+
+void data_metas_close(struct vsfs *fs)
+{
+    struct data_metas *dm = fs->metas;
+
+    if (dm == NULL)
+        return;
+    meta_client_stop(fs->meta);
+    fs->meta = NULL;
+    fs->metas = NULL;
+    http_client_stop(dm->client);
+    vs_exec_stop(dm->exec);
+    pthread_mutex_destroy(&dm->lock);
+    free(dm);
+}
+
+/* ---- state of the replicas ---- */
 
 unsigned data_metas_ask(struct vsfs *fs, struct meta_replica_status metas[CLUSTER_METAS_MAX])
 {

@@ -33,7 +33,6 @@
 #include "fs/mount/write/repacker.h"
 #include "fs/mount/write/small_files.h"
 #include "fs/mount/write/staging.h"
-#include "ingest/put/digest.h"
 #include "meta/client/sums_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/census_keeper.h"
@@ -225,8 +224,6 @@ static int vsfs_start_names(struct vsfs *fs)
         r = view_report_start(&fs->view_report, fs);
     if (r == 0 && fs->mount != 0)
         r = mount_lease_start(&fs->lease, fs);
-    if (r == 0 && !fs->is_viewer)
-        upload_env_check_format(fs->uploads);
     if (r == 0 && !fs->is_viewer)
         small_files_refresh(fs);
     if (r == 0 && !fs->is_viewer)

@@ -7,12 +7,9 @@
 #include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/snapshot/names.h"
 #include "fs/mount/trash/plan.h"
-#include "meta/model/format.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-
-#define TRASH_FORMAT 3 /* the cluster format that has added the trash */
 
 static const char *cause_text(enum trash_hold cause)
 {
@@ -331,10 +328,6 @@ static int run_config(struct plan *p, struct vs_json *response, char *why)
     r = change(p->fs, trash_op_config((uint32_t)p->q->days), &answer);
     if (r == 0 && trash_archives_of(&answer) > 0)
         vs_json_set_u64(response, "unprotected_directories", trash_archives_of(&answer));
-    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
-        return vs_explain(r, why,
-                          "for the trash, all replicas must be up and run V-Stack %s or later",
-                          format_version(TRASH_FORMAT));
     if (r == 0)
         vs_info("trash: user %u set the retention to %d days", p->who->uid, p->q->days);
     return r;
@@ -356,7 +349,7 @@ static int policy_get(struct plan *p, uint64_t dir)
     return trash_is_archive(p->fs->meta, dir) ? TRASH_POLICY_HOLD : TRASH_POLICY_INHERIT;
 }
 
-static int policy_set(struct plan *p, uint64_t dir, char *why)
+static int policy_set(struct plan *p, uint64_t dir)
 {
     const char *text = trash_policy_text((enum trash_policy)p->q->days);
     struct ns_entry e = { .kind = NS_E_SETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
@@ -372,10 +365,6 @@ static int policy_set(struct plan *p, uint64_t dir, char *why)
     e.kind = NS_E_REMOVEXATTR;
     if (r == 0 && inherits)
         r = vsfs_change(p->fs, &e, NULL);
-    if (r == -EOPNOTSUPP || r == -VS_ENEWER)
-        return vs_explain(r, why,
-                          "for a policy, all replicas must be up and run V-Stack %s or later",
-                          format_version(TRASH_SUBTREE_FORMAT));
     if (r == 0)
         vs_info("trash: user %u set the policy of /%s to %s", p->who->uid, p->q->path, text);
     return r == -ENODATA ? 0 : r;
@@ -394,7 +383,7 @@ static int run_policy(struct plan *p, struct vs_json *response, char *why)
         return vs_explain(-ENOTDIR, why, "%.600s: not a directory of the library that you may list",
                           p->q->path);
     if (r == 0 && p->q->days >= 0)
-        r = policy_set(p, dir.ino, why);
+        r = policy_set(p, dir.ino);
     while (r == 0 && (r = policy_get(p, dir.ino)) == TRASH_POLICY_INHERIT && at.path_len > 0) {
         const size_t len = (size_t)(at.name - at.path);
 

@@ -9,7 +9,6 @@
 #include "fs/mount/write/repack.h"
 #include "meta/client/tree_walk.h"
 #include "meta/fence/id_fence.h"
-#include "meta/model/format.h"
 #include "meta/repair/heal_pace.h"
 #include <sys/stat.h>
 
@@ -68,19 +67,6 @@ static int on_progress(struct repack *p, uint64_t bytes)
     return 0;
 }
 
-static bool has_format(struct vsfs *fs)
-{
-    struct meta_req q = { .op = META_GETXATTR,
-                          .ino = FORMAT_XATTR_INO,
-                          .name = FORMAT_XATTR,
-                          .name_len = sizeof(FORMAT_XATTR) - 1 };
-    const bool has =
-        meta_call(fs->meta, &q) == 0 && q.bytes.len == 1 && q.bytes.data[0] >= FORMAT_DOWNLOADS;
-
-    vs_buf_close(&q.bytes);
-    return has;
-}
-
 static bool are_stores_up(struct store_set *set)
 {
     for (unsigned n = 0; n < set->count; n++) {
@@ -99,7 +85,7 @@ static bool library_allows(struct vsfs *fs, uint64_t bytes)
     struct meta_req q = { .op = META_STATS };
 
     return id_fence_is_open(fs->fence) && are_stores_up(&fs->stores) &&
-           trash_keeper_has_room(fs, bytes) && has_format(fs) && meta_call(fs->meta, &q) == 0 &&
+           trash_keeper_has_room(fs, bytes) && meta_call(fs->meta, &q) == 0 &&
            q.stats.brake[0] == '\0';
 }
 

@@ -1,7 +1,6 @@
 /* small_files: see the header. */
 #include "fs/mount/write/small_files.h"
 #include "common/base/log.h"
-#include "meta/model/format.h"
 #include "meta/names/small_files.h"
 #include <string.h>
 
@@ -10,7 +9,7 @@
 void small_files_refresh(struct vsfs *fs)
 {
     struct meta_req r = { .op = META_GETXATTR,
-                          .ino = FORMAT_XATTR_INO,
+                          .ino = SMALL_FILES_INO,
                           .name = SMALL_FILES_XATTR,
                           .name_len = strlen(SMALL_FILES_XATTR) };
 

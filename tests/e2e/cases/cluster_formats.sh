@@ -1,78 +1,89 @@
 #!/usr/bin/env bash
-# The cluster format rises only when every replica supports it, and never falls. VSTACK_MAX_FORMAT=1 makes a replica
-# behave like the first release; long/rolling_upgrade.sh runs the real old programs.
+# Members of different cluster formats refuse each other, and every message says what to do. Copies of the programs with
+# another name for the header stand in for a release without it; long/upgrade_cluster.sh runs the real ones.
 . "$(dirname "$0")/../upgrade_lib.sh"
 
-# publish NAME: the file moves from the inbox to the library.
-publish() {
-    cp "$WORK/file" "$MNT/inbox/$1"
-    await "$PATIENCE_S" exists "$MNT/$1"
-    same "$WORK/file" "$MNT/$1"
+OTHER=$WORK/other
+REMEDY='install the same release of V-Stack on every machine, and then restart all'
+
+our_node_pids() {
+    pids_of "$BUILD"/vstack-{node,meta}
+    pids_of "$OTHER"/vstack-{node,meta}
 }
 
-formats_are() {
-    local id
-    for id in "${@:2}"; do meta_health_is "$id" .format "$1" || return 1; done
+status_of_cluster_is() {
+    [ "$(reported vs status --json --cluster "$DATA/cluster.json" | jq -r '"\(.state) \(.cause)"')" = "$1" ]
 }
 
-for limit in 0 99 two; do
-    refute env VSTACK_MAX_FORMAT=$limit "$VSTACK_META" --id 1 --data "$WORK/never" --listen 127.0.0.1:0
-    tail -n 1 "$CASE_DIR/said" | finds 'VSTACK_MAX_FORMAT must be a cluster format from 1 to'
+code_of() { # PATH CURL_OPTION...
+    curl -s --noproxy '*' -o "$WORK/body" -w '%{http_code}' "${@:2}" "$(jq -er '.metas[0].url' "$DATA/cluster.json")$1"
+}
+
+mkdir "$OTHER"
+for program in vstackfs vstack-meta vstack-node; do
+    LC_ALL=C sed 's/VStack-Format/VStack-Former/g' "$BUILD/$program" >"$OTHER/$program"
+    chmod +x "$OTHER/$program"
 done
 
-make_bytes "$WORK/file" 5000
-VSTACK_MAX_FORMAT=1 cl_daemons --metas 3
-version=$("$VSTACK_META" --version | cut -d ' ' -f 2)
-equal "announcement" "$(meta_health 1 '"\(.version) \(.format) \(.max_format)"')" "$version 1 1"
+echo "== a setting that forbids the upgrade stops the replica before it changes anything"
+refute timeout "$PATIENCE_S" env VSTACK_MAX_FORMAT=11 "$VSTACK_META" --id 1 --data "$WORK/never" --listen 127.0.0.1:0
+tail -n 1 "$CASE_DIR/said" | finds 'remove the variable'
+absent "$WORK/never"
 
-# What has no equivalent in format 1 is refused by naming the version. Everything else works.
-vs_refused 'run V-Stack 0\.1\.0\+2f141ed or later' --cluster "$DATA/cluster.json" --data "$WORK/encrypted" \
-    --encrypt --key-file <(echo "a passphrase for this test") "$MNT"
+make_bytes "$WORK/video" "$MIB"
+cl_daemons --metas 3
 cl_mount "$MNT"
-publish on-old-replicas
-vs_refused 'all replicas must be up and run V-Stack' trash config days=7 --mount "$MNT"
-echo rewritten >"$MNT/on-old-replicas"
-exec 7>"$MNT/shared"
-echo kept >&7
-refute setfacl -m "u:$NOBODY:-" "$MNT/shared"
-tail -n 1 "$CASE_DIR/said" | finds 'Operation not supported'
-exec 7>&-
-cp -p "$MNT/shared" "$MNT/copy" # It sets the mode as an ACL.
-equal "a file whose ACL was refused" "$(cat "$MNT/copy")" kept
-
-# status shows the version of the mount, of 3 replicas and of 5 nodes.
+cp "$WORK/video" "$MNT/video"
+version=$("$VSTACK_META" --version | cut -d ' ' -f 2)
+format=$(meta_health 1 .format)
+equal "announcement" "$(meta_health 1 '"\(.version) \(.max_format)"')" "$version $format"
+equal "the text that the package looks for" "$(grep -aoh 'VStack-Format: [0-9][0-9]*' "$BUILD"/vstack{fs,-meta,-node} | sort | uniq -c | xargs)" \
+    "3 VStack-Format: $format"
 shows_versions() { # COUNT ARGUMENT...
     [ "$(vs status "${@:2}" | grep -cF "  version $version")" = "$1" ]
 }
 await "$PATIENCE_S" shows_versions 9 --mount "$MNT"
 await "$PATIENCE_S" shows_versions 8 --cluster "$DATA/cluster.json"
 
-# Two new replicas wait for the third, whether it is old or down.
+echo "== scripts need no header, except on the routes between members"
+equal "a script" "$(code_of /stats)" 200
+equal "another format" "$(code_of /stats -H "VStack-Format: $((format + 1))")" 426
+equal "a mount without the header" "$(code_of /meta -d x) $(jq -r .code "$WORK/body")" "426 other-format"
+equal "a mount with it" "$(code_of /meta -d x -H "VStack-Format: $format")" 400
+
+echo "== a node and a replica of another format are not used"
+restart_node n1 "$OTHER"
+await "$PATIENCE_S" status_is .cause other_format
+vs_status .advice | finds 'Node n1 is not used'
+restart_meta 3 "$OTHER"
+await "$PATIENCE_S" status_of_cluster_is "degraded other_format"
+await "$PATIENCE_S" grep -q "does not have cluster format $format .*$REMEDY" "$DATA/log/meta-1.log"
+await "$PATIENCE_S" mkdir -p "$MNT/folder"
+same "$WORK/video" "$MNT/video"
+restart_daemons() {
+    restart_node n1
+    restart_meta 3
+}
+cured_by other_format restart_daemons
+vs_umount
+
+echo "== without a majority, nothing is taken for lost, and a service waits"
+restart_meta 2 "$OTHER"
+restart_meta 3 "$OTHER"
+await "$PATIENCE_S" status_of_cluster_is "down other_format"
+reported vs status --cluster "$DATA/cluster.json" >"$WORK/status"
+finds 'vstackfs down' <"$WORK/status"
+refute grep recover "$WORK/status"
+restart_meta 1 "$OTHER"
+vs_refused "have another cluster format; $REMEDY" --cluster "$DATA/cluster.json" --data "$MNT.data" "$MNT"
+"$VSTACKFS" -f --cluster "$DATA/cluster.json" --data "$MNT.data" "$MNT" 2>"$WORK/service.log" &
+service=$!
+await "$PATIENCE_S" grep -q "waiting, because .*$REMEDY" "$WORK/service.log"
+refute is_mounted
 restart_meta 1
 restart_meta 2
-newest=$(meta_health 1 .max_format)
-at_least "newest format" "$newest" 2
-for id in 1 2; do
-    await "$PATIENCE_S" grep -q 'replica 3: supports only cluster format 1 .* upgraded to V-Stack' "$DATA/log/meta-$id.log"
-done
-publish on-mixed-replicas
-all_replicas_apply
-formats_are 1 1 2 3 || fail "the format rose beside an old replica"
-cl_kill9_metas 3
-publish without-the-old-replica
-sleep 1.1 # two polls, in which nothing may happen
-formats_are 1 1 2 || fail "the format rose while a replica was down"
-
-cl_daemons
-await "$PATIENCE_S" formats_are "$newest" 1 2 3
-publish on-new-replicas
-await "$PATIENCE_S" vs trash config days=7 --mount "$MNT"
-setfacl -m "u:$NOBODY:-" "$MNT/shared"
-all_replicas_apply
-
-# The journal records the format: a replica knows it after a restart, without asking and whatever its limit is.
-cl_kill9_metas 1 2 3
-VSTACK_MAX_FORMAT=1 cl_daemons
-formats_are "$newest" 1 2 3 || fail "the format fell at a restart"
-publish after-the-restart
-getfacl -np "$MNT/shared" | finds "user:$NOBODY:---"
+await "$PATIENCE_S" is_mounted
+same "$WORK/video" "$MNT/video"
+exists "$MNT/folder"
+vs umount "$MNT"
+wait "$service"

@@ -1,12 +1,7 @@
 #!/usr/bin/env bash
-# New fragments get a CRC-64 once the cluster format allows it, but never in an encrypted library.
+# New fragments get a CRC-64, but never in an encrypted library.
 . "$(dirname "$0")/../upgrade_lib.sh"
 
-# Print the versions of store.id that occur among the nodes.
-store_versions() {
-    local file
-    for file in "$DATA"/nodes/*/store.id; do od -An -tu1 -j4 -N1 "$file"; done | sort -u | xargs
-}
 # A record header of version 2 has a CRC-64.
 nodes_have_crc64() {
     LC_ALL=C grep -qaF $'VSRC\x02' "$DATA"/nodes/*/sb-*.dat
@@ -19,23 +14,13 @@ first_fragment() { # NAME FILTER [QUERY]
     id=$(api /videos ".videos[] | select(.path | endswith(\"$1\")) | .id")
     api "/chunk/$(api "/manifest/$id" '.chunks[0].id')/fragments${3:-}" ".fragments[0] | $2"
 }
-copy_gets_crc64() {
-    cp "$WORK/video" "$MNT/new.ts"
-    first_fragment new.ts .crc64
-}
 
 make_bytes "$WORK/video" 300000
-VSTACK_MAX_FORMAT=6 cl_daemons --metas 3
-cl_mount "$MNT" -o lease=3
-cp "$WORK/video" "$MNT/old.ts"
-equal "nodes in format 6" "$(store_versions)" 1
+cl_daemons --metas 3
+cl_mount "$MNT"
+cp "$WORK/video" "$MNT/new.ts"
 sha=$(head -c 100000 "$WORK/video" | sha256sum | cut -c 1-64)
-equal "SHA-256 in format 6" "$(first_fragment old.ts .sha256)" "$sha"
-
-export VSTACK_MAX_FORMAT=9 # Format 10 raises the version of every node.
-for id in 1 2 3; do restart_meta $id; done
-await "$PATIENCE_S" copy_gets_crc64
-equal "nodes in format 7" "$(store_versions)" 2
+first_fragment new.ts .crc64
 equal "SHA-256 beside a CRC-64" "$(first_fragment new.ts .sha256)" "$sha"
 equal "only the stored digest" "$(first_fragment new.ts '.sha256 // "absent"' '?digest=stored')" absent
 equal "SHA-256 of the file" "$(vs_info "$MNT/new.ts" .sha256)" "$(sha256_of "$WORK/video")"

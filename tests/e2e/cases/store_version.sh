@@ -1,16 +1,8 @@
 #!/usr/bin/env bash
-# From cluster format 10 on, store.id has a version that earlier programs refuse. tests/e2e/long/rollback_program.sh runs them.
+# store.id has a version that the programs before 1.2 refuse. tests/e2e/long/rollback_program.sh runs them.
 . "$(dirname "$0")/../cluster_lib.sh"
-. "$(dirname "$0")/../recovery_lib.sh"
 
-make_bytes "$WORK/video" "$MIB"
-
-echo "== a cluster keeps the way back until its format is raised"
-VSTACK_MAX_FORMAT=9 cl_up
-cp "$WORK/video" "$MNT/video"
-await "$PATIENCE_S" is_logged
-store_versions_are 2
-cl_down
+echo "== the leader of a cluster raises it"
 cl_up
 mkdir "$MNT/folder"
 await "$PATIENCE_S" store_versions_are 3

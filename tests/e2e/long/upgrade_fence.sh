@@ -38,19 +38,11 @@ for shape in embedded cluster; do
     start
     await "$PATIENCE_S" status_is '.brake | test("drill")' true
     echo more >"$MNT/more"
-    if [ $shape = cluster ]; then
-        # The old format cannot record the mount's finding, so the leader's own check could begin the hold again after its release.
-        for id in 1 2 3; do await "$PATIENCE_S" meta_health_is $id '.format == .max_format' true; done
-        stop
-        start
-        status_is '.brake | test("drill")' true
-    fi
     release_hold
     stop
     start
     has_no_hold
     equal "the files" "$(cat "$MNT/notes" "$MNT/more")" $'notes\nmore'
-    mkdir "$MNT/folder" # A cluster may have made the first change before it switched to format 8.
     stop
 
     swap_in "$WORK/$shape.before" "$METADATA"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Three machines that run the package of RELEASE (default: 1.1.0) under systemd get this build's package, one at a time, as
-# docs/operations/UPGRADING.md describes. A file stays open throughout, and each mixed state accepts a new one.
+# Three machines that run the package of RELEASE (default: 1.2.0) under systemd get this build's package, as
+# docs/operations/UPGRADING.md describes. The package restarts nothing across cluster formats, and everything within one.
 # limit: 1800
 . "$(dirname "$0")/../deploy_systemd_lib.sh"
 
-RELEASE=${RELEASE:-a7aa1efd}
+RELEASE=${RELEASE:-0dce9303}
 
 is_healthy() {
     dp_status_is "$1" '"\(.state) \(.tolerates.machines)"' "ok 1"
@@ -33,21 +33,37 @@ dp_on alpha sh -c 'exec </mnt/videos/before; echo >/case/opened; cat /case/resum
 reader=$!
 await "$PATIENCE_S" test -e "$WORK/opened"
 
-upgraded=0
 for name in beta alpha gamma; do
     echo "== $name"
-    dp_on $name dpkg --force-depends -i /case/new.deb </dev/null
-    version=$(dp_on $name vstackfs --version | cut -d ' ' -f 2)
-    upgraded=$((upgraded + 3)) # one replica and two nodes
-    for observer in alpha beta gamma; do
-        await "$PATIENCE_S" runs_version $observer "$version" $upgraded
-        await "$PATIENCE_S" is_healthy $observer
-    done
+    dp_on $name dpkg --force-depends -i /case/new.deb </dev/null | tee "$WORK/$name.said"
+    finds 'new cluster format' <"$WORK/$name.said"
     store_video "after-$name"
 done
-
 echo >"$WORK/resume"
-wait "$reader" || fail "the file that was open during the upgrade has other bytes"
+wait "$reader" || fail "the file that was open during the installation has other bytes"
+dp_on alpha vstackfs recover --yes >"$WORK/said" 2>&1 && fail "recover has taken the running replicas for lost"
+finds 'another cluster format' <"$WORK/said"
+
+echo "== the restart"
+restarts=()
+for name in beta alpha gamma; do
+    dp_on $name sh -c "$(sed -n 's/^  sudo //p' "$WORK/$name.said")" &
+    restarts+=($!)
+done
+for pid in "${restarts[@]}"; do wait "$pid"; done
+version=$(dp_on alpha vstackfs --version | cut -d ' ' -f 2)
+for observer in alpha beta gamma; do
+    await "$PATIENCE_S" runs_version $observer "$version" 9
+    await "$PATIENCE_S" is_healthy $observer
+done
+store_video after-restart
+
+echo "== a package with the same format"
+before=$(dp_on beta systemctl show -P MainPID 'vstack-meta@*')
+dp_on beta dpkg --force-depends -i /case/new.deb </dev/null >"$WORK/said"
+refute grep 'new cluster format' "$WORK/said"
+[ "$(dp_on beta systemctl show -P MainPID 'vstack-meta@*')" != "$before" ] || fail "the replica was not restarted"
+await "$PATIENCE_S" is_healthy alpha
 equal "version of the mount" "$(dp_on alpha vstackfs status --json --mount /mnt/videos | jq -r .version)" "$version"
 dp_on alpha vstackfs fsck --verify --mount /mnt/videos
 

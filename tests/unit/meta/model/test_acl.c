@@ -8,7 +8,6 @@
 
 #include "meta/model/acl.h"
 #include "meta/model/entry.h"
-#include "meta/model/format.h"
 #include "meta/model/record.h"
 #include "tests/support/acl_sample.h"
 
@@ -57,22 +56,6 @@ static void the_first_class_that_matches_decides_within_the_mask(void **state)
     assert_true(permits(0704, 3, 9, 9, R_OK)); /* as in Linux, with an empty mask */
 }
 
-static void entries_with_an_acl_need_format_6(void **state)
-{
-    struct ns_entry refused[] = {
-        { .kind = NS_E_CREATE, .value = shared, .value_len = sizeof(shared) },
-        { .kind = NS_E_SETXATTR,
-          .name = ACL_DEFAULT_XATTR,
-          .name_len = sizeof(ACL_DEFAULT_XATTR) - 1 }
-    };
-
-    (void)state;
-    for (size_t n = 0; n < sizeof(refused) / sizeof(refused[0]); n++) {
-        assert_int_equal(format_needed(&refused[n]), 6);
-        assert_int_equal(format_fit(&refused[n], 5), -EOPNOTSUPP);
-    }
-}
-
 static void attributes_with_an_acl_have_a_kind_of_content_that_older_versions_refuse(void **state)
 {
     struct ns_attr attr = { .flags = NS_F_ACL, .content = NS_CONTENT_INLINE };
@@ -95,7 +78,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_complete_ordered_lists_are_valid),
         cmocka_unit_test(the_first_class_that_matches_decides_within_the_mask),
-        cmocka_unit_test(entries_with_an_acl_need_format_6),
         cmocka_unit_test(attributes_with_an_acl_have_a_kind_of_content_that_older_versions_refuse),
     };
 

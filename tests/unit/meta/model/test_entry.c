@@ -6,9 +6,12 @@
 
 #include <cmocka.h>
 
+#define FIRST_BYTE(layout) ((CLUSTER_FORMAT - 1) << 4 | (layout))
+
 #include "common/base/err.h"
 #include "common/base/rand.h"
 #include "meta/model/entry.h"
+#include "common/http/cluster_format.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -225,7 +228,7 @@ static void a_node_comes_back_with_all_its_fields(void **state)
     e.node.capacity_bytes = 30;
     buf.len = 0;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 2);
+    assert_int_equal(buf.data[0], FIRST_BYTE(2));
     assert_int_equal(decode(&buf, buf.len, &e), 0);
     assert_int_equal(e.node.state, NS_NODE_DRAINING);
     assert_int_equal(e.node.capacity_bytes, 30);
@@ -271,7 +274,7 @@ static void a_node_that_says_nothing_more_is_not_of_format_2(void **state)
 
     (void)state;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 1);
+    assert_int_equal(buf.data[0], FIRST_BYTE(1));
     buf.data[0] = 2;
     assert_int_equal(vs_buf_append(&buf, "\0\0\0\0\0\0\0\0", 9, SIZE_MAX), 0);
     assert_int_equal(decode(&buf, buf.len, &e), -VS_ECORRUPT);
@@ -288,13 +291,13 @@ static void a_mount_says_what_it_has_let_go_of_in_format_2_only(void **state)
 
     (void)state;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 1);
+    assert_int_equal(buf.data[0], FIRST_BYTE(1));
     buf.len = 0;
     e.caught_up_slot = 7;
     e.value = pins;
     e.value_len = sizeof(pins) - 8;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 2);
+    assert_int_equal(buf.data[0], FIRST_BYTE(2));
     assert_int_equal(decode(&buf, buf.len, &back), 0);
     assert_int_equal(back.caught_up_slot, 7);
     assert_int_equal(back.value_len, sizeof(pins) - 8);
@@ -314,12 +317,12 @@ static void a_publish_names_what_it_continues_in_format_2_only(void **state)
 
     (void)state;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 1);
+    assert_int_equal(buf.data[0], FIRST_BYTE(1));
     buf.len = 0;
     e.ino = 7;
     e.base_version = 8;
     assert_int_equal(ns_entry_encode(&e, &buf), 0);
-    assert_int_equal(buf.data[0], 2);
+    assert_int_equal(buf.data[0], FIRST_BYTE(2));
     assert_int_equal(decode(&buf, buf.len, &back), 0);
     assert_int_equal(back.ino, 7);
     assert_int_equal(back.base_version, 8);
@@ -338,12 +341,12 @@ static void a_session_names_its_mount_and_signs_of_life_in_format_2_only(void **
 
         buf.len = 0;
         assert_int_equal(ns_entry_encode(&e, &buf), 0);
-        assert_int_equal(buf.data[0], 1);
+        assert_int_equal(buf.data[0], FIRST_BYTE(1));
         e.mount = 31;
         e.keepalives = 32;
         buf.len = 0;
         assert_int_equal(ns_entry_encode(&e, &buf), 0);
-        assert_int_equal(buf.data[0], 2);
+        assert_int_equal(buf.data[0], FIRST_BYTE(2));
         assert_int_equal(decode(&buf, buf.len, &back), 0);
         assert_int_equal(back.mount, i == 0 ? 31 : 0);
         assert_int_equal(back.keepalives, i == 0 ? 0 : 32);
@@ -355,7 +358,7 @@ static void a_session_names_its_mount_and_signs_of_life_in_format_2_only(void **
     buf.len = 0;
     assert_int_equal(
         ns_entry_encode(&(struct ns_entry){ .kind = NS_E_SESSION_TOUCH, .mount = 33 }, &buf), 0);
-    assert_int_equal(buf.data[0], 1);
+    assert_int_equal(buf.data[0], FIRST_BYTE(1));
     vs_buf_close(&buf);
 }
 

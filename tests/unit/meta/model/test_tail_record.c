@@ -100,24 +100,6 @@ static void a_record_has_the_effects_of_three_tables(void **state)
     vs_buf_close(&b);
 }
 
-/* Version 1.0 must be able to salvage a library whose cluster format it knows. */
-static void effects_begin_with_cluster_format_8(void **state)
-{
-    (void)state;
-    for (uint8_t format = 7; format <= 8; format++) {
-        const struct ns_entry e = { .kind = NS_E_RESERVE,
-                                    .count = 1,
-                                    .rules = (uint8_t)(format - 1) };
-        struct vs_buf bytes = { 0 }, entries = { 0 };
-
-        assert_int_equal(ns_entry_encode(&e, &bytes), 0);
-        assert_int_equal(tail_entry_encode(1, bytes.data, bytes.len, &entries), 0);
-        assert_int_equal(tail_allows_effects(entries.data, entries.len), format == 8);
-        vs_buf_close(&bytes);
-        vs_buf_close(&entries);
-    }
-}
-
 static void every_flipped_bit_and_every_cut_is_refused(void **state)
 {
     struct vs_buf entries = { 0 }, b = { 0 };
@@ -317,7 +299,6 @@ int main(void)
         cmocka_unit_test(skipping_stops_before_a_change_and_at_a_gap),
         cmocka_unit_test(a_record_comes_back_as_it_went_in),
         cmocka_unit_test(a_record_has_the_effects_of_three_tables),
-        cmocka_unit_test(effects_begin_with_cluster_format_8),
         cmocka_unit_test(every_flipped_bit_and_every_cut_is_refused),
         cmocka_unit_test(a_record_whose_slots_are_not_what_it_says_is_refused),
         cmocka_unit_test(an_entry_and_a_record_have_their_limits),

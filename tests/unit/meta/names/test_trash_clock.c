@@ -100,7 +100,7 @@ static void format_9_still_expires_by_the_wall_clock(void **state)
 {
     struct nsf *f = with_trash(state);
 
-    f->format = TRASH_GUARD_FORMAT;
+    f->format = 9;
     delete_new_file(f, NS_INO_ROOT);
     assert_int_equal(files_on(f, 100), 1);
     assert_int_equal(files_on(f, 108), 0);
@@ -181,7 +181,7 @@ static void the_archives_of_an_older_format_are_found(void **state)
     struct nsf *f = with_trash(state);
     const uint64_t dir = (uint64_t)nsf_mkdir(f, NS_INO_ROOT, "archive");
 
-    f->format = TRASH_GUARD_FORMAT - 1;
+    f->format = 8;
     assert_int_equal(nsf_setxattr(f, dir, TRASH_POLICY_XATTR, "hold", 0), 0);
     f->format = 0;
     for (unsigned round = 0; round < 2; round++) {

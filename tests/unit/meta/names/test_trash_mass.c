@@ -178,9 +178,9 @@ static void the_policy_hold_keeps_what_an_undo_removes_except_in_older_formats(v
 
     files(f, archive, 0, 2, 1);
     files(f, ROOT, 0, 1, 1);
-    f->format = TRASH_UNDO_HOLD_FORMAT - 1;
+    f->format = 7;
     undo_creation(f, archive, "0.ts");
-    f->format = TRASH_UNDO_HOLD_FORMAT;
+    f->format = 8;
     undo_creation(f, ROOT, "0.ts");
     assert_int_equal(state_of(f).held_files, 0);
     undo_creation(f, archive, "1.ts");
@@ -278,7 +278,7 @@ static void old_entries_keep_their_rules_and_an_upgrade_does_not_hold_a_recorder
     struct nsf *f = *state;
     struct recorder r = { .oldest_day = 0 };
 
-    f->format = TRASH_SUBTREE_FORMAT - 1;
+    f->format = 4;
     r.dir = dir(with_trash(state), ROOT, "cam");
     for (unsigned day = 0; day < 8; day++) {
         if (day == 4) {
@@ -295,7 +295,7 @@ static void old_entries_hold_the_whole_library(void **state)
 {
     struct nsf *f = *state;
 
-    f->format = TRASH_SUBTREE_FORMAT - 1;
+    f->format = 4;
     files(f, dir(with_trash(state), ROOT, "videos"), 0, 24, 1);
     idle(f, 2);
     files(f, dir(f, ROOT, "videos"), 0, 24, 0);

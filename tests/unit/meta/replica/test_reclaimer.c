@@ -140,7 +140,7 @@ static void restart(struct trio *t, uint32_t pid)
 
 static void rounds_and_restarts_leave_a_constant_number_of_ranges(void **state)
 {
-    struct trio *t = *state = trio_new_reclaiming(1, 0, 0, 0);
+    struct trio *t = *state = trio_new_reclaiming(1, 0, 0);
     struct file kept = file_store(trio_client(t, 1)), f[3];
 
     for (unsigned round = 0; round < 6; round++) {
@@ -160,7 +160,7 @@ static void rounds_and_restarts_leave_a_constant_number_of_ranges(void **state)
 
 static void an_open_session_keeps_its_ids_and_delays_no_others(void **state)
 {
-    struct trio *t = *state = trio_new_reclaiming(1, 0, 0, 0);
+    struct trio *t = *state = trio_new_reclaiming(1, 0, 0);
     struct meta_client *c = trio_client(t, 1);
     struct file before = file_store(c), open = file_open(c), after = file_store(c);
 
@@ -187,24 +187,6 @@ static void the_tombs_of_an_old_library_are_found(void **state)
     await_true(records(t, 1, &kept) == 0 && ranges(t, 1) == 2);
     assert_state(trio_client(t, 1), &kept, PLACE_LIVE);
     assert_stays_deleted(trio_client(t, 1), &first);
-}
-
-static void nothing_is_reclaimed_before_the_cluster_format_allows_it(void **state)
-{
-    struct trio *t = *state = trio_new_reclaiming(3, 0, 0, RECLAIMER_FORMAT - 1);
-    struct acceptor_sweep sweep;
-
-    for (unsigned i = 0; i < 10; i++)
-        file_delete(trio_client(t, 1), file_store(trio_client(t, 1)));
-    for (uint32_t pid = 1; pid <= 3; pid++) {
-        assert_int_equal(acceptor_sweep_read(store_of(t, pid), &sweep), -ENOENT);
-        assert_int_equal(ranges(t, pid), 0);
-    }
-    for (uint32_t pid = 1; pid <= 3; pid++)
-        meta_replica_raise_format(t->replica[pid - 1], RECLAIMER_FORMAT);
-    change(trio_client(t, 1), (struct ns_entry){ .kind = NS_E_NOP });
-    for (uint32_t pid = 1; pid <= 3; pid++)
-        await_true(records(t, pid, NULL) == 0);
 }
 
 /* Replica 3 has a LIVE value of a file that the others delete and reclaim while it is down. */
@@ -245,19 +227,19 @@ static void catch_up_after(struct trio *t, unsigned entries, bool needs_snapshot
 
 static void a_replica_that_missed_a_deletion_reclaims_its_old_values(void **state)
 {
-    *state = trio_new_reclaiming(3, 0, 0, 0);
+    *state = trio_new_reclaiming(3, 0, 0);
     catch_up_after(*state, 0, false);
 }
 
 static void a_replica_that_installs_a_snapshot_reclaims_its_old_values(void **state)
 {
-    *state = trio_new_reclaiming(3, 512, 8, 0);
+    *state = trio_new_reclaiming(3, 512, 8);
     catch_up_after(*state, 600, true);
 }
 
 static void a_new_member_does_not_help_an_old_value_to_a_majority(void **state)
 {
-    struct trio *t = *state = trio_new_reclaiming(3, 0, 0, 0);
+    struct trio *t = *state = trio_new_reclaiming(3, 0, 0);
     struct file kept, f = delete_without_3(t, &kept);
 
     t->reclaim_ms = 0; /* Replicas 3 and 4 keep what they have. */
@@ -296,7 +278,6 @@ int main(void)
         RECLAIMER_TEST(rounds_and_restarts_leave_a_constant_number_of_ranges),
         RECLAIMER_TEST(an_open_session_keeps_its_ids_and_delays_no_others),
         RECLAIMER_TEST(the_tombs_of_an_old_library_are_found),
-        RECLAIMER_TEST(nothing_is_reclaimed_before_the_cluster_format_allows_it),
         RECLAIMER_TEST(a_replica_that_missed_a_deletion_reclaims_its_old_values),
         RECLAIMER_TEST(a_replica_that_installs_a_snapshot_reclaims_its_old_values),
         RECLAIMER_TEST(a_new_member_does_not_help_an_old_value_to_a_majority),
