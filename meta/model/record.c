@@ -354,7 +354,6 @@ static const struct record_kind {
     [NS_T_TRASH_SUCCESSOR] = { trash_successor_fields, sizeof(struct trash_successor) },
     [NS_T_TRASH_RETAINED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_CLOCK] = { trash_clock_fields, sizeof(struct trash_clock) },
-    [NS_T_TRASH_HELD_IN] = { trash_held_in_fields, sizeof(struct trash_held_in) },
     [NS_T_TRASH_AGE] = { trash_age_fields, sizeof(struct trash_age) },
     [NS_T_TRASH_WITNESS] = { trash_witness_fields, sizeof(struct clock_witness) },
     [NS_T_RUN] = { run_fields, sizeof(struct ns_run) },

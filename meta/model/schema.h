@@ -89,7 +89,7 @@ enum ns_table {
     NS_T_TRASH_ARCHIVE = 'n',
     NS_T_TRASH_RETAINED = 'o',
     NS_T_TRASH_CLOCK = 'p',
-    NS_T_TRASH_HELD_IN = 'q',
+    /* 'q' is not free: stored namespaces may have that key, which nothing reads */
     /* meta/model/trash_age.h describes these */
     NS_T_TRASH_AGE = 'r',
     NS_T_TRASH_WITNESS = 's',

@@ -28,17 +28,6 @@ void trash_clock_fields(struct vs_fields *f, void *record)
     seconds_field(f, &c->right_s);
 }
 
-void trash_held_in_fields(struct vs_fields *f, void *record)
-{
-    struct trash_held_in *h = record;
-    const void *bytes = h->path;
-    size_t len = h->path_len;
-
-    field_blob(f, &bytes, &len, TRASH_PATH_BYTES_MAX);
-    if (f->w == NULL)
-        *h = (struct trash_held_in){ bytes != NULL ? bytes : "", len };
-}
-
 bool trash_clock_is_behind(const struct trash_clock *c, int64_t now_s)
 {
     return now_s < c->gap.seen_s - TRASH_CLOCK_MARGIN_S;

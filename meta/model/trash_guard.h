@@ -6,7 +6,6 @@
  *                has; `n 0` shows that the table also has the directories from earlier formats
  *   o seq        the time from which the retention of this record counts, if that is not its own
  *   p            struct trash_clock
- *   q            struct trash_held_in, which only mounts of version 1.1 read
  *
  * Pure. */
 #ifndef VS_META_MODEL_TRASH_GUARD_H
@@ -26,13 +25,7 @@ struct trash_clock {
     int64_t right_s; /* the time that the next of them gets */
 };
 
-/* The deepest directory that has had all held files. The path is that of a trash_place. */
-struct trash_held_in {
-    const char *path;
-    size_t path_len;
-};
-
-vs_fields_fn trash_clock_fields, trash_held_in_fields;
+vs_fields_fn trash_clock_fields;
 
 /* Whether the log has a time that is far ahead of `now_s`. */
 bool trash_clock_is_behind(const struct trash_clock *c, int64_t now_s);

@@ -1,7 +1,6 @@
 /* trash_xattrs: the extended attributes of NS_INO_TRASH, through which clients read the trash.
  *
- * A replica from before the trash returns -ENOENT, as for a library without one. A later replica
- * returns -ENODATA for a name that it does not know. */
+ * A record that does not exist gives -ENOENT, and an unknown name -ENODATA. */
 #ifndef VS_META_MODEL_TRASH_XATTRS_H
 #define VS_META_MODEL_TRASH_XATTRS_H
 
@@ -9,8 +8,7 @@
 
 #define TRASH_READ_STATE   "state"   /* the encoded record */
 #define TRASH_READ_LIBRARY "library" /* the same (meta/model/trash_subtree.h) */
-#define TRASH_READ_CLOCK   "clock"   /* the same for these two (meta/model/trash_guard.h) */
-#define TRASH_READ_HELD_IN "held-in"
+#define TRASH_READ_CLOCK   "clock"   /* the same (meta/model/trash_guard.h) */
 /* Followed by the decimal number of a directory: it exists if that is in the table `n`. */
 #define TRASH_READ_ARCHIVE "archive."
 /* The encoded records of meta/model/trash_age.h. The second is followed by a decimal inode. */

@@ -74,27 +74,6 @@ static void count_small(struct ns_tx *tx, const struct trash_record *was,
     ns_tx_store(tx, &key, &l);
 }
 
-/* `t` becomes held. The record is missing for a hold that began in an older format. */
-static void note_held_in(struct ns_tx *tx, const struct trash_state *s,
-                         const struct trash_record *t)
-{
-    const struct trash_place *at = &t->place;
-    struct ns_key key = ns_key(NS_T_TRASH_HELD_IN);
-    struct trash_held_in held = { at->path, 0 }, earlier;
-
-    if (at->path_len > at->name_len)
-        held.path_len = at->path_len - at->name_len - 1;
-    if (s->held_files > 0) {
-        if (ns_tx_load(tx, &key, &earlier) < 0)
-            return;
-        held.path_len =
-            trash_common_directory(held.path, held.path_len, earlier.path, earlier.path_len);
-        if (held.path_len == earlier.path_len)
-            return;
-    }
-    ns_tx_store(tx, &key, &held);
-}
-
 void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
                   const struct trash_record *t)
 {
@@ -102,8 +81,6 @@ void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_re
     const bool was_held = was != NULL && trash_hold_of(s, was) != TRASH_HOLD_NONE;
     const bool is_held = trash_hold_of(s, t) != TRASH_HOLD_NONE;
 
-    if (ns_trash_has_guard(tx) && is_held && !was_held)
-        note_held_in(tx, s, t);
     if (was != NULL)
         trash_count(s, was, -1);
     trash_count(s, t, 1);
@@ -444,8 +421,7 @@ static bool key_of(const struct meta_req *r, struct ns_key *ret)
     } singles[] = { { TRASH_READ_STATE, NS_T_TRASH },
                     { TRASH_READ_LIBRARY, NS_T_TRASH_LIBRARY },
                     { TRASH_READ_CLOCK, NS_T_TRASH_CLOCK },
-                    { TRASH_READ_WITNESS, NS_T_TRASH_WITNESS },
-                    { TRASH_READ_HELD_IN, NS_T_TRASH_HELD_IN } };
+                    { TRASH_READ_WITNESS, NS_T_TRASH_WITNESS } };
     char name[NS_XATTR_NAME_BYTES_MAX + 1];
 
     snprintf(name, sizeof(name), "%.*s", (int)r->name_len, r->name);
