@@ -28,8 +28,7 @@
  * more of processor time. */
 #define KEY_EXCHANGES "X25519:P-256:P-384"
 /* The first one is as strong as X25519, and a sixth faster than the second. A server takes the
- * client's first cipher, unless its own processor lacks AES. Before version 1.2 it has only these.
- */
+ * client's first cipher, unless its own processor lacks AES. */
 #define AES_CIPHERS   "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384"
 #define CHACHA_CIPHER "TLS_CHACHA20_POLY1305_SHA256"
 /* Bytes that OpenSSL reads at a time: two whole records, and 3 that it skips for alignment. It

@@ -65,7 +65,7 @@ static int first_judge(const struct meta_http_hello *h, struct meta_wire_hello *
     if (h->req.status < 0)
         return -VS_EDOWN;
     if (h->req.http_status == 400)
-        return -VS_ENEWER; /* The server is older than this client, or no metadata replica. */
+        return -VS_ENEWER; /* The server does not speak this protocol. */
     if (h->req.http_status != 200)
         return -VS_EDOWN;
     return meta_wire_answered_hello(h->answer, h->req.body_bytes, ret);

@@ -55,11 +55,10 @@ enum meta_op {
     /* like META_CHANGES, but `bytes` has the entry of every slot (meta/model/tail_record.h), and
      * the replica waits only with `allow_stale` */
     META_ENTRIES,
-    /* ino -> attr, bytes: the content as a blob, then hints for the first reads (docs/API.md).
-     * -EOPNOTSUPP: the replica is of an older version. */
+    /* ino -> attr, bytes: the content as a blob, then hints for the first reads (docs/API.md) */
     META_OPEN,
     /* like META_ENTRIES, but `bytes` has the effects (meta/model/tail_record.h) of the slots that
-     * have one. -EOPNOTSUPP: the replica is of an older version. */
+     * have one */
     META_EFFECTS,
 };
 #define META_OPS (META_EFFECTS + 1)

@@ -17,7 +17,7 @@ int meta_sums_read(struct meta_client *meta, unsigned flags, struct chunk_sums *
     if (r == 0)
         r = chunk_sums_decode(q.bytes.data, q.bytes.len, ret);
     vs_buf_close(&q.bytes);
-    return r == -ENOENT || r == -ENODATA || r == -EIO || r == -VS_ENEWER ? -EOPNOTSUPP : r;
+    return r == -EIO ? -EOPNOTSUPP : r;
 }
 
 static int each_of_page(struct meta_client *meta, const struct vs_id *ids, uint32_t count,

@@ -15,7 +15,7 @@ enum sums_flags {
     SUMS_LOCAL = 2, /* `meta` is a replica: read its own sums, without a message */
 };
 
-/* The caller frees *ret. -EOPNOTSUPP: the replica has no sums; or an error of the metadata. */
+/* The caller frees *ret. -EOPNOTSUPP: the replica cannot build its sums. */
 int meta_sums_read(struct meta_client *meta, unsigned flags, struct chunk_sums **ret);
 
 typedef void chunk_set_fn(void *arg, const struct chunk_set *set);

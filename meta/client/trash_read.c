@@ -43,7 +43,7 @@ int trash_library_read(struct meta_client *meta, struct trash_library *ret)
     if (r == 0 && bytes.len > 0)
         r = ns_record_decode(NS_T_TRASH_LIBRARY, bytes.data, bytes.len, ret);
     vs_buf_close(&bytes);
-    return r == -ENODATA ? 0 : r;
+    return r;
 }
 
 int trash_clock_read(struct meta_client *meta, struct trash_clock *ret)
@@ -55,7 +55,7 @@ int trash_clock_read(struct meta_client *meta, struct trash_clock *ret)
     if (r == 0 && bytes.len > 0)
         r = ns_record_decode(NS_T_TRASH_CLOCK, bytes.data, bytes.len, ret);
     vs_buf_close(&bytes);
-    return r == -ENODATA ? 0 : r;
+    return r;
 }
 
 static int record_read(struct meta_client *meta, const char *name, enum ns_table table, void *ret)
@@ -176,13 +176,9 @@ static int scan_step(struct meta_client *meta, struct trash_scan *s, trash_scan_
     char name[NS_XATTR_NAME_BYTES_MAX + 1];
     uint64_t last = s->next_wanted != NULL ? name_wanted(s, name) : 0;
     struct vs_buf page = { 0 };
-    int r = last != 0 ? trash_read(meta, name, &page) : -ENODATA;
+    int r = last != 0 ? trash_read(meta, name, &page)
+                      : trash_page_read(meta, TRASH_READ_LOG, s->from - 1, &page);
 
-    if (r == -ENODATA) {
-        vs_buf_close(&page);
-        last = 0;
-        r = trash_page_read(meta, TRASH_READ_LOG, s->from - 1, &page);
-    }
     if (r == 0)
         r = last == 0 && page.len == 0 ? 1 : scan_page(&page, s, fn);
     if (r == 0 && page.len < TRASH_PAGE_BYTES && s->from <= last) /* The others do not exist. */

@@ -20,9 +20,6 @@
 /* flags that are added to the status */
 #define STATUS_FORWARDED    0x8000u
 #define STATUS_WITH_TICKETS 0x4000u
-/* Format of an answer about an inode with ACLs. An older client reports it as newer at once; it
- * would take the attributes for damaged, and repeat the request until its deadline. */
-#define FORMAT_ACLS         2
 
 static const char request[4] = { 'V', 'S', 'M', 'Q' }, answer[4] = { 'V', 'S', 'M', 'A' };
 
@@ -41,9 +38,8 @@ static struct vs_wr frame_begin(struct vs_buf *buf, const char magic[4], unsigne
 static int frame_open(const void *bytes, size_t len, const char magic[4], struct vs_rd *ret,
                       unsigned *ret_op)
 {
-    const uint8_t newest = magic == answer ? FORMAT_ACLS : META_WIRE_FORMAT;
-    int err =
-        len > META_WIRE_BYTES_MAX ? -VS_ECORRUPT : sealed_open(bytes, len, magic, newest, ret);
+    int err = len > META_WIRE_BYTES_MAX ? -VS_ECORRUPT
+                                        : sealed_open(bytes, len, magic, META_WIRE_FORMAT, ret);
 
     *ret_op = err == 0 ? vs_rd_u8(ret) : 0;
     return err == 0 ? ret->err : err;
@@ -141,16 +137,6 @@ static bool has_body(enum meta_op op, int status)
     return status == 0 || meta_wire_ops[op].answers_failed;
 }
 
-static bool has_acls(const struct meta_req *r)
-{
-    uint32_t flags = r->attr.flags | r->answer.attr.flags | r->answer.replaced.flags;
-
-    for (uint32_t n = 0;
-         r->op == META_READDIR && r->status == 0 && r->with_attr && n < r->dirents_count; n++)
-        flags |= r->dirents[n].attr.flags;
-    return (flags & NS_F_ACLS) != 0;
-}
-
 int meta_wire_answer(const struct meta_req *r, struct vs_buf *ret)
 {
     size_t start = ret->len;
@@ -163,8 +149,6 @@ int meta_wire_answer(const struct meta_req *r, struct vs_buf *ret)
                              (r->with_tickets ? STATUS_WITH_TICKETS : 0)));
     if (has_body(r->op, r->status))
         meta_wire_ops[r->op].answer(&x, &q);
-    if (w.err == 0 && has_acls(r))
-        ret->data[start + sizeof(answer)] = FORMAT_ACLS;
     return sealed_end(&w, start);
 }
 

@@ -70,8 +70,9 @@ static bool read_heartbeat(struct http_req *q, const struct vs_json *j, struct h
 
     *b = (struct health_heartbeat){ .boot = (uint32_t)number_or_0(j, "boot"),
                                     .seq = number_or_0(j, "seq") };
-    /* A node of 1.0 sends only a part of the report, with other names for two members. */
-    if (store_health_from_message(j, &b->report) < 0) {
+    /* The short report of docs/API.md has no state, and other names for two members. */
+    (void)store_health_from_message(j, &b->report);
+    if (vs_json_get(j, "state") == NULL) {
         b->report.corrupt_records = number_or_0(j, "errors");
         (void)vs_json_get_bool(j, "writable", &is_writable);
         b->report.state = is_writable ? STORE_UP : STORE_READONLY;

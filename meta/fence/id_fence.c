@@ -61,7 +61,7 @@ static bool store_gate_is_open(struct store_gate *gate, struct chunk_store *stor
 
     chunk_store_health(store, &health);
     /* In this order, because a round changes the status before it marks the stores. */
-    if (!id_fence_is_checked(store, &health) && !f->is_unsupported)
+    if (!id_fence_is_checked(store, &health))
         return false;
     return id_fence_allows_repair(f);
 }

@@ -20,8 +20,6 @@ struct id_fence {
     _Atomic bool is_settled;      /* No round is needed until a node opens. */
     _Atomic bool has_version_due; /* The version of a checked node is still to be raised. */
     _Atomic bool is_behind;       /* A node has ids that the metadata does not know. */
-    /* The leader runs version 1.0, so no node can be checked, and the gates are open. */
-    _Atomic bool is_unsupported;
     /* The node that is ahead. It does not change once `status` is ID_FENCE_REJECTED. */
     char ahead_node[FENCE_NODE_NAME_BYTES];
     /* entries that were down since their last check; id_fence_poll() adds them */

@@ -468,17 +468,12 @@ void id_fence_round(struct id_fence *f)
 
     f->rounds++;
     r = fence_client_read(f->config.meta, &state);
-    if (r == -EOPNOTSUPP && f->status != ID_FENCE_REJECTED) {
-        f->is_unsupported = true;
-        f->status = ID_FENCE_OPEN;
-    }
     if (r < 0)
         return;
     if (state.mode == FENCE_REJECTED)
         note_rejected(f, state.node);
     if (f->status != ID_FENCE_REJECTED && nodes_check(f, &state) < 0)
         return;
-    f->is_unsupported = false;
     if (f->status == ID_FENCE_REJECTED) {
         settle_rejected(f, &state);
         return;

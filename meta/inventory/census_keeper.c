@@ -157,7 +157,7 @@ static enum need count_refine(const struct census_keeper *k, const struct census
     return l->nodes.needs_survey ? NEED_PROOF : wants_details ? NEED_DETAILS : NEED_NONE;
 }
 
-/* The sums are being built, or the leader has an older version. */
+/* The sums are being built, or cannot be built. */
 static enum need count_without_sums(const struct census_keeper *k, const struct census_look *l,
                                     struct census_report *ret)
 {

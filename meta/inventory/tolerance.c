@@ -165,19 +165,6 @@ static void find_sharing(struct tolerance_map *m, const struct store_set *stores
     }
 }
 
-/* A node of an older version has the disks of a newer one on the same file system. */
-static struct disk_set disks_of(struct store_set *stores, const struct store_health *h)
-{
-    for (unsigned i = 0; h->disks.count == 0 && i < stores->count; i++) {
-        struct store_health other;
-
-        store_set_health(stores, i, &other);
-        if (other.device == h->device && other.disks.count > 0)
-            return other.disks;
-    }
-    return store_health_disks(h);
-}
-
 /* Return the cheapest default scheme that has at most m fragments on each machine. */
 static struct vs_redundancy scheme_for(const struct placement_map *map)
 {
@@ -196,7 +183,7 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
     m->count = 0;
     m->has_chunks = false;
     memset(m->index, 0, sizeof(m->index));
-    m->worst = (struct tolerance){ .is_known = true, .has_machines = true };
+    m->worst = (struct tolerance){ .is_known = true };
     placement_clear(&map);
     for (unsigned i = 0; i < stores->count; i++) {
         struct tolerance_node *n = &m->nodes[m->count];
@@ -211,13 +198,12 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
             h.machine = h.device;
         *n = (struct tolerance_node){ .node = stores->entries[i].node,
                                       .domain = store_domain(&stores->entries[i], i),
-                                      .disks = disks_of(stores, &h),
+                                      .disks = store_health_disks(&h),
                                       .machine = { 1, { h.machine } },
                                       .entry = i,
                                       .is_bucket = h.place == VS_PLACE_BUCKET,
                                       .is_draining =
                                           stores->entries[i].takes == STORE_TAKES_NOTHING };
-        m->worst.has_machines = m->worst.has_machines && h.machine != 0;
         m->count++;
         if (n->node <= NODES_MAX)
             m->index[n->node] = (uint16_t)m->count;

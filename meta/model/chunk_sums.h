@@ -16,8 +16,7 @@
 
 #define CHUNK_SETS_MAX       32768
 #define CHUNK_SUMS_BYTES_MAX (4u << 20) /* encoded */
-/* The sums are read as attributes of inode 0, which does not exist. So a replica of an older
- * version forwards the request, or fails it with -ENOENT. */
+/* The sums are read as attributes of inode 0, which does not exist. */
 #define CHUNK_SUMS_INO       0
 #define CHUNK_SUMS_ALL       "sums"
 #define CHUNK_SUMS_NODES     "sums.nodes" /* without the sets */

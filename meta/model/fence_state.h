@@ -12,7 +12,7 @@
 #include "meta/model/ns_entry.h"
 #include "meta/model/schema.h"
 
-/* Clients read the state as this attribute of NS_INO_TAIL. Older replicas return -ENOENT. */
+/* Clients read the state as this attribute of NS_INO_TAIL. */
 #define FENCE_XATTR "fence"
 
 /* A raise puts the next sequence number at least this far above every id on the nodes. Inode and

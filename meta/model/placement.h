@@ -75,8 +75,8 @@ struct placement_map {
 void placement_clear(struct placement_map *map);
 int placement_add(struct placement_map *map, uint32_t node, uint64_t domain, enum vs_place place,
                   uint64_t weight, bool usable);
-/* The same for a node on a known machine (common/os/device.h). 0: the node does not respond, is of
- * an older version, or is a bucket that needs no machine. */
+/* The same for a node on a known machine (common/os/device.h). 0: the node does not respond, or is
+ * a bucket that needs no machine. */
 int placement_add_on(struct placement_map *map, uint64_t machine, uint32_t node, uint64_t domain,
                      enum vs_place place, uint64_t weight, bool usable);
 /* Copy a map, so that only the nodes of one place take new fragments. */

@@ -157,7 +157,7 @@ int history_gate_meet(struct history_gate *g, uint32_t pid, const char *header)
     struct history_id shown = { 0 }, merged;
     int added;
 
-    if (header != NULL && header_parse(g, header, &shown) != pid)
+    if (header_parse(g, header, &shown) != pid)
         return -VS_ECORRUPT;
     VS_LOCK_SCOPE(&g->lock);
     merged = g->own;

@@ -3,8 +3,8 @@
  * Happy path: each request between replicas, and its response, has the header HISTORY_HEADER. The
  * receiver compares it with its own history, and stores the directories that it learns in the file
  * HISTORY_FILE before it handles the request. Failure: the request is refused with
- * HISTORY_HTTP_REFUSED. Older versions send no header and check none. They count as never rebuilt,
- * and a rebuilt replica sends nothing but pings to a peer that has not shown its history.
+ * HISTORY_HTTP_REFUSED. A rebuilt replica sends nothing but pings to a peer that has not shown its
+ * history.
  *
  * Threads: any. A call waits for the disk only if it learns a directory, which happens at most four
  * times in a history. The lock is taken last. */
@@ -35,7 +35,7 @@ void history_gate_free(struct history_gate *g); /* NULL is allowed. */
 void history_gate_header(struct history_gate *g, char text[HISTORY_HEADER_BYTES]);
 /* Return the replica that a header names; 0 if it is malformed, or from another cluster. */
 uint32_t history_gate_sender(const struct history_gate *g, const char *header);
-/* Take the header of a request or response from replica `pid`; NULL if there was none.
+/* Take the header of a request or response from replica `pid`.
  * -EXDEV: it has another history; -VS_ECORRUPT: the header is not that replica's; I/O errors. */
 int history_gate_meet(struct history_gate *g, uint32_t pid, const char *header);
 

@@ -72,13 +72,10 @@ static void replica_http_tell(struct replica_link *l, uint32_t to, const void *f
 static bool ping_compare_history(struct replica_peer *p)
 {
     struct history_gate *gate = p->http->link.history;
-    const bool is_older_version = !p->ping_pick.present && p->ping.http_status == 200;
 
-    if (gate == NULL || p->ping.status < 0)
+    if (gate == NULL || p->ping.status < 0 || !p->ping_pick.present)
         return true;
-    if (!p->ping_pick.present && !is_older_version)
-        return true;
-    return history_gate_meet(gate, p->pid, is_older_version ? NULL : p->shown_history) != -EXDEV;
+    return history_gate_meet(gate, p->pid, p->shown_history) != -EXDEV;
 }
 
 static void ping_done(struct http_request *req)

@@ -106,8 +106,7 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "chunks_planned", &r.planned);
     (void)vs_json_get_u64(j, "planned_bytes", &r.planned_bytes);
     (void)vs_json_get_u64(j, "chunks_failed", &r.failed);
-    if (vs_json_get_u64(j, "chunks_blocked", &r.blocked) < 0) /* An older version has no plan. */
-        r.blocked = r.waiting;
+    (void)vs_json_get_u64(j, "chunks_blocked", &r.blocked);
     r.start_s = vs_json_get_u64(j, "seconds_to_start", &start_s) == 0 ? (int64_t)start_s : -1;
     (void)vs_json_get_bool(j, "auditing", &r.is_auditing);
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);

@@ -24,8 +24,6 @@ struct vs_json *tolerance_json(const struct tolerance *t)
     vs_json_set_bool(j, "depends_on_one_disk", t->depends_on_one_disk);
     if (t->is_lowered_by_sharing)
         add_sharing(j, t);
-    if (!t->has_machines)
-        return j;
     vs_json_set_u64(j, "machines", t->machines);
     vs_json_set_u64(j, "of_machines", t->of_machines);
     if (t->machines > 0 || t->scheme.kind == VS_RED_NONE)
@@ -68,11 +66,10 @@ struct tolerance tolerance_read(const struct vs_json *j)
     if (!read_count(j, "disks", &t.disks) || !read_count(j, "of_disks", &t.of_disks))
         return (struct tolerance){ .is_known = false };
     (void)read_count(j, "of_nodes", &t.of_nodes);
-    if (vs_json_get_bool(j, "depends_on_one_disk", &t.depends_on_one_disk) < 0)
-        t.depends_on_one_disk = t.disks == 0; /* The report is from an older version. */
+    (void)vs_json_get_bool(j, "depends_on_one_disk", &t.depends_on_one_disk);
     read_sharing(j, &t);
-    t.has_machines =
-        read_count(j, "machines", &t.machines) && read_count(j, "of_machines", &t.of_machines);
+    (void)read_count(j, "machines", &t.machines);
+    (void)read_count(j, "of_machines", &t.of_machines);
     (void)vs_json_get_u64(j, "chunks_to_spread", &t.to_spread);
     (void)vs_json_get_u64(j, "chunks_to_recode", &t.to_recode);
     (void)vs_json_get_u64(j, "extra_bytes", &t.extra_bytes);

@@ -21,7 +21,6 @@ struct tolerance {
     unsigned separate_disks;    /* the most nodes that have no disk in common */
     /* Two nodes of different failure domains on one disk, or "". Draining the second helps. */
     char sharing[2][TOLERANCE_NAME_BYTES];
-    bool has_machines; /* false if a node of an older version does not report its own */
     /* Chunks that the loss of one machine would make unreadable: those for which it is enough to
      * move fragments, and those that need another scheme. */
     uint64_t to_spread, to_recode;

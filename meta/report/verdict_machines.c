@@ -11,7 +11,6 @@
 
 /* The machines of the metadata replicas that respond. */
 struct replica_machines {
-    bool is_known; /* false if a replica of an older version does not report its machine */
     unsigned count;
     unsigned most;     /* replicas on one of them */
     unsigned may_fail; /* whichever they are, so that a majority is left */
@@ -19,7 +18,7 @@ struct replica_machines {
 
 static struct replica_machines replica_machines(const struct verdict_facts *f)
 {
-    struct replica_machines ret = { .is_known = true };
+    struct replica_machines ret = { .count = 0 };
     unsigned held[CLUSTER_METAS_MAX] = { 0 }, up = 0; /* at the first replica of each machine */
 
     for (unsigned i = 0; i < f->replica_count && i < CLUSTER_METAS_MAX; i++) {
@@ -30,7 +29,6 @@ static struct replica_machines replica_machines(const struct verdict_facts *f)
             continue;
         while (!f->replicas[first].reachable || f->replicas[first].machine != m->machine)
             first++;
-        ret.is_known = ret.is_known && m->machine != 0;
         ret.count += held[first]++ == 0;
         ret.most = held[first] > ret.most ? held[first] : ret.most;
         up++;
@@ -59,9 +57,9 @@ static struct tolerance of_both(const struct verdict_facts *f)
     const struct replica_machines replicas = replica_machines(f);
     struct tolerance t = *verdict_chunk_tolerance(f);
 
-    if (replicas.is_known && replicas.may_fail < t.machines)
+    if (replicas.may_fail < t.machines)
         t.machines = replicas.may_fail;
-    if (replicas.is_known && replicas.count > t.of_machines)
+    if (replicas.count > t.of_machines)
         t.of_machines = replicas.count;
     return t;
 }
@@ -74,8 +72,7 @@ void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *re
     if (!both.is_known)
         return;
     j = tolerance_json(&both);
-    if (both.has_machines)
-        vs_json_set_u64(j, "data_machines", verdict_chunk_tolerance(f)->machines);
+    vs_json_set_u64(j, "data_machines", verdict_chunk_tolerance(f)->machines);
     vs_json_set(report, "tolerates", j);
 }
 
@@ -148,9 +145,9 @@ void verdict_rule_machines(const struct verdict_facts *f, struct problem_list *p
 
     if (p->fault_count > 0 || !should_survive_a_machine(f) || verdict_awaits_machine_count(f))
         return;
-    if (both.has_machines && verdict_chunk_tolerance(f)->machines == 0)
+    if (both.is_known && verdict_chunk_tolerance(f)->machines == 0)
         report_data_on_one_machine(f, p);
-    else if (both.has_machines && both.machines == 0)
+    else if (both.is_known && both.machines == 0)
         report_metadata_on_one_machine(f, p);
 }
 
@@ -240,5 +237,5 @@ bool verdict_has_two_machines(const struct verdict_facts *f)
 {
     const struct tolerance both = of_both(f);
 
-    return f->is_cluster && both.has_machines && both.of_machines == 2 && both.machines == 0;
+    return f->is_cluster && both.is_known && both.of_machines == 2 && both.machines == 0;
 }

@@ -29,7 +29,7 @@ static bool is_apart(const struct meta_replica_status *m)
     return m->reachable && !m->is_in_step;
 }
 
-/* The second case is a replica that could not find out, or is too old to. */
+/* The second case is a replica that could not find out. */
 static bool is_emptied(const struct meta_replica_status *m)
 {
     return (m->reachable && m->is_emptied) || (is_apart(m) && m->has_applied && m->applied == 0);

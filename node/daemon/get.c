@@ -332,11 +332,6 @@ static void get_go(struct http_req *q)
 {
     struct get_req *r = http_req_state(q);
 
-    /* A mount of version 1.0.0 uses the connection of a health check for prefetches, too. These
-     * would bypass the queue of a hard disk, one after the other, so make the client open an
-     * ordinary connection. */
-    if (http_req_quick(q) && priority_of(q) != STORE_READ_NOW)
-        http_reply_header(q, "Connection", "close");
     if (r->req.op == NODE_OP_GET && !http_req_quick(q) && !r->req.fault.hit[INJECT_CORRUPT] &&
         chunk_store_can_hold(r->req.node->store))
         start_with_hold(r);

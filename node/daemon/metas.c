@@ -152,9 +152,6 @@ static char *next_message(const struct replica *w)
     struct vs_json *j = node_report_new(node, &h);
     char *text;
 
-    /* Replicas of 1.0 read these in place of `corrupt_records`, `state` and `hung`. */
-    vs_json_set_u64(j, "errors", h.corrupt_records);
-    vs_json_set_bool(j, "writable", store_health_is_writable(&h));
     if (w->registered) {
         vs_json_set_u64(j, "boot", w->boot);
         vs_json_set_u64(j, "seq", w->seq);

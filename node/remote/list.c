@@ -71,7 +71,7 @@ static void page_send(struct list_op *o)
     http_op_send(&o->op);
 }
 
-/* Cut the size off a line. Nodes of older versions send none. False: it is not valid. */
+/* Cut the size off a line. A node that does not know it sends none. False: it is not valid. */
 static bool size_take(char *line, uint32_t *ret)
 {
     char *space = strchr(line, ' ');

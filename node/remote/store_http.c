@@ -177,7 +177,7 @@ static void store_http_put(struct chunk_store *base, struct store_put *p)
     frag_note_to_text(p->note, o->note);
     o->table_crc[0] = '\0';
     http_op_path(&o->op, &p->key);
-    if (frag_digest_is_crc64(p->sha256) && !s->takes_crc64) /* an older node */
+    if (frag_digest_is_crc64(p->sha256) && !s->takes_crc64) /* A bucket stores the SHA-256. */
         vs_sha256(p->data, p->bytes, p->sha256);
     if (frag_digest_is_crc64(p->sha256)) {
         frag_crc64_to_text(p->sha256, o->sha);
@@ -278,8 +278,8 @@ static int post_and_wait(struct chunk_store *base, const char *path)
         pthread_cond_wait(&s->reported, &s->lock);
     pthread_mutex_unlock(&s->lock);
     r = http_op_status(&o->op);
-    if (o->op.req.status == 0 && (o->op.req.http_status == 404 || o->op.req.http_status == 409))
-        r = -EOPNOTSUPP; /* 404: an older node */
+    if (o->op.req.status == 0 && o->op.req.http_status == 409)
+        r = -EOPNOTSUPP;
     free(o);
     store_http_check_health_now(s);
     return r;

@@ -182,7 +182,6 @@ static uint64_t read_hex(const struct vs_json *value)
     return text != NULL ? strtoull(text, NULL, 16) : 0;
 }
 
-/* Older nodes report neither their disks nor their machine. */
 static void read_hardware(const struct vs_json *message, struct store_health *h)
 {
     const struct vs_json *disks = vs_json_get(message, "disks");
@@ -196,12 +195,10 @@ static void read_hardware(const struct vs_json *message, struct store_health *h)
         disk_set_add(&h->disks, read_hex(d));
 }
 
-/* Older nodes do not report what they hold. */
 static void read_held(const struct vs_json *j, struct store_held *held)
 {
-    if (vs_json_get_u64(j, "fragments", &held->sum.count) < 0 ||
-        vs_json_get_u64(j, "damaged", &held->damaged) < 0)
-        return;
+    (void)vs_json_get_u64(j, "fragments", &held->sum.count);
+    (void)vs_json_get_u64(j, "damaged", &held->damaged);
     held->sum.digest = read_hex(vs_json_get(j, "digest"));
     held->run = read_hex(vs_json_get(j, "run"));
 }
@@ -212,8 +209,7 @@ static void read_scrub(const struct vs_json *scrub, struct store_health *h)
     uint64_t done = 0, total = 0;
 
     (void)vs_json_get_u64(scrub, "ended_s", &h->verified_s);
-    if (vs_json_get_u64(scrub, "pass_found", &h->scrub_found) < 0) /* a node of 1.2 or older */
-        (void)vs_json_get_u64(scrub, "found", &h->scrub_found);
+    (void)vs_json_get_u64(scrub, "pass_found", &h->scrub_found);
     (void)vs_json_get_bool(scrub, "running", &h->is_scrubbing);
     (void)vs_json_get_bool(scrub, "paused", &h->is_scrub_paused);
     (void)vs_json_get_u64(scrub, "left_s", &h->scrub_left_s);
@@ -230,7 +226,7 @@ int store_health_from_message(const struct vs_json *message, struct store_health
     bool has_state, has_numbers;
 
     *h = (struct store_health){ .place = vs_place_from_name(vs_json_get_text(message, "place")) };
-    if (h->place == VS_PLACE_ANY) /* Older nodes, which do not report it, have disks. */
+    if (h->place == VS_PLACE_ANY) /* The short report of docs/API.md lacks it. */
         h->place = VS_PLACE_DISK;
     has_state = read_state(message, &h->state);
     has_numbers = read_numbers(message, h);

@@ -17,7 +17,7 @@ const char *store_state_text(enum store_state state);
 /* Set the members of a message, except for `scrub`, which has details that only the node knows. */
 void store_health_to_message(const struct store_health *h, struct vs_json *message);
 
-/* Read a message, which may come from an older node. -EINVAL: the state or a number is missing or
+/* Read a message. -EINVAL: the state or a number is missing or
  * invalid. *h has all other members even then. */
 int store_health_from_message(const struct vs_json *message, struct store_health *h);
 

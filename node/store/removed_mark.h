@@ -13,8 +13,8 @@
 #define REMOVED_MARK_WORDS "was removed from its library"
 #define REMOVED_MARK_WHY   "It " REMOVED_MARK_WORDS ", and accepts no new fragments."
 
-/* Set or clear the mark, durably; 0 also if it already has that value. -EOPNOTSUPP: the store is a
- * node of an older version; -ESTALE: its place now holds another store; -VS_EDOWN; I/O errors. */
+/* Set or clear the mark, durably; 0 also if it already has that value. -ESTALE: its place now
+ * holds another store; -VS_EDOWN; I/O errors. */
 int chunk_store_set_removed(struct chunk_store *s, bool is_removed);
 
 #endif

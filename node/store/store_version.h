@@ -10,9 +10,8 @@
 
 #include "node/store/chunk_store.h"
 
-/* Raise the version durably, for good; 0 also if that was done before. -EOPNOTSUPP: the store is a
- * node of an older version; -ESTALE: its place now holds another store; -VS_EDOWN, -EAGAIN; I/O
- * errors. */
+/* Raise the version durably, for good; 0 also if that was done before. -ESTALE: its place now
+ * holds another store; -VS_EDOWN, -EAGAIN; I/O errors. */
 int chunk_store_raise_version(struct chunk_store *s);
 
 #endif

@@ -142,8 +142,7 @@ static int store(struct admin *a, struct maintenance *m, uint32_t flags)
     if (r < 0)
         return cli_fail("cannot change the maintenance: %s", vs_err_text(r));
     if (admin_await(a, KNOWN_MS, is_known, m) < 0)
-        return cli_fail(
-            "the leading replica has not confirmed the change; is it of an older version?");
+        return cli_fail("the leading replica has not confirmed the change; see vstackfs status");
     return 0;
 }
 

@@ -325,7 +325,7 @@ static int await_machines(struct setup *s, struct recovery *rec)
             vs_timeout_ms(pending != NULL ? FOLLOW_MS : JOIN_MS) * VS_NS_PER_MS)
             return setup_fail(s, -ETIMEDOUT,
                               "the metadata is recovered, but %s does not use it yet; see "
-                              "journalctl -u 'vstack*' there, and upgrade it if it is older",
+                              "journalctl -u 'vstack*' there",
                               late->name);
         nanosleep(&(struct timespec){ .tv_nsec = FOLLOW_POLL_NS }, NULL);
     }

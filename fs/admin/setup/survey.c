@@ -112,7 +112,7 @@ int survey_metadata(const struct cluster_json *file, const char *path,
     if (r == 0)
         r = fence_client_is_behind(replicas.meta);
     meta_connection_close(&replicas);
-    if (r < 0 && r != -EOPNOTSUPP) /* Replicas of version 1.0 have no fence. */
+    if (r < 0)
         return r;
     *ret = (struct surveyed_metadata){ .is_rejected = fence.mode == FENCE_REJECTED,
                                        .is_behind = r == 1,

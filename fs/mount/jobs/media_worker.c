@@ -143,8 +143,8 @@ static int media_store(struct vsfs *fs, const struct content *c, struct mf_media
     return r;
 }
 
-/* Store the description together with a probe chunk. False: the film needs none, the stores do not
- * take it, or the replicas are too old for it. */
+/* Store the description together with a probe chunk. False: the film needs none, or it cannot be
+ * stored. */
 static bool media_store_with_chunk(struct vsfs *fs, struct content *c, struct mf_media *media)
 {
     struct upload_session *session = NULL;

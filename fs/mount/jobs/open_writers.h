@@ -4,7 +4,7 @@
  * Happy path: the asking mount sets the attribute "user.vstack.writers" of the root to a number.
  * The others see that in the change feed, and each sets "user.vstack.writers:MOUNT" to that number
  * and its inodes, all as little-endian u64. The asking mount reads and removes them. Failure: a
- * mount that is down, or of an older version, does not respond.
+ * mount that is down does not respond.
  *
  * Threads: any that may block. */
 #ifndef VS_FS_MOUNT_JOBS_OPEN_WRITERS_H

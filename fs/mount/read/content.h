@@ -91,8 +91,7 @@ void content_take_media(struct content *c, const void *bytes, size_t len);
 int content_load_wait(struct meta_client *meta, uint64_t ino, struct content **ret,
                       struct ns_attr *ret_attr);
 /* The same with META_OPEN, which also loads what the first reads of a video need: its media
- * description, manifest segments, and chunk placements, which go to `reader`. -EOPNOTSUPP: the
- * replicas are of an older version. */
+ * description, manifest segments, and chunk placements, which go to `reader`. */
 int content_open_wait(struct meta_client *meta, struct chunk_reader *reader, uint64_t ino,
                       struct content **ret, struct ns_attr *ret_attr);
 /* All chunks of the file, on the heap. */

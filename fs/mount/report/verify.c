@@ -168,7 +168,7 @@ int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer
         if (store_set_is_removed(&fs->stores, i) || (name != NULL && strcmp(name, id) != 0))
             continue;
         r = scrub_node(fs, i);
-        reason = r == -EOPNOTSUPP ? "it is a bucket, its scrub is turned off, or it is too old"
+        reason = r == -EOPNOTSUPP ? "it is a bucket, or its scrub is turned off"
                  : r == -VS_EDOWN ? "it is down"
                                   : vs_err_text(r);
         node = vs_json_object();
@@ -194,7 +194,7 @@ int verify_acknowledge(struct store_set *stores, const char *name, char why[VS_W
         r = store != NULL ? chunk_store_acknowledge(store) : -VS_EDOWN;
         if (r < 0)
             return vs_explain(r, why, "cannot acknowledge %.64s: %s", name,
-                              r == -EOPNOTSUPP ? "it is a bucket, or it is too old"
+                              r == -EOPNOTSUPP ? "it is a bucket"
                               : r == -VS_EDOWN ? "it is down"
                                                : vs_err_text(r));
         store_set_refresh(stores, VS_NS_PER_S); /* for the next status */

@@ -98,7 +98,7 @@ static int open_load(struct vsfs *fs, struct inode *i, bool has_content, struct 
     r = content_open_wait(fs->meta, fs->reader, i->ino, &c, &getattr->attr);
     if (r == -VS_EDOWN || r == -ENOENT)
         return r;
-    if (r < 0) /* The replicas are older, or the manifest is damaged, which only reads report. */
+    if (r < 0) /* The manifest is damaged, which only reads report. */
         return meta_call(fs->meta, getattr);
     pthread_mutex_lock(&i->lock);
     if (i->content == NULL && i->wfile == NULL)

@@ -113,10 +113,9 @@ export function fillDiskMenu(menu, disk, manages) {
     make("button", { type: "button", textContent, className: action === "remove" ? "danger" : "", dataset: { action, node: disk.id } })));
 }
 
-/** Nodes of older versions report only `smart_failed`.
- * @param {Disk} disk */
+/** @param {Disk} disk */
 function smartText(disk) {
-  if (disk.smart_failed || disk.smart_passed === false) return "Failed";
+  if (disk.smart_passed === false) return "Failed";
   return disk.smart_passed ? "Passed" : "Unknown";
 }
 

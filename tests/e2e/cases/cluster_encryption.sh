@@ -2,7 +2,7 @@
 # An encrypted cluster: the first mount makes the key, another mount needs it. Nodes and replicas show no film, nodes no
 # name either, and a lost node is made good by replicas that have no key.
 . "$(dirname "$0")/../bench_lib.sh"
-plain_http "it imitates an older mount, which has no certificate"
+plain_http "its own client of the metadata has no certificate"
 
 sentence='Nobody but the owner reads this sentence.'
 { yes "$sentence" || :; } | head -c $((2 * CHUNK + 12345)) >"$WORK/diary.txt"
@@ -34,7 +34,7 @@ curl -sf "http://$(sed 's/.* //' "$WORK/ready")/file?path=diary.txt" | cmp - "$W
 kill $page
 wait $page || :
 
-# Versions without encryption do not say that they encrypt films: no replica lets them begin a mount or an upload.
+# No replica lets a client without the key begin a mount or an upload.
 PYTHONPATH=$ROOT/tests/e2e python3 - "$DATA/cluster.json" <<'PYTHON'
 import json, struct, sys
 from meta_writers import CHANGE, Meta, head

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# TLS uses ChaCha20 if either side lacks AES instructions, and AES otherwise or with an older member.
+# TLS uses ChaCha20 if either side lacks AES instructions, and AES otherwise.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 case $(uname -m) in
@@ -35,6 +35,6 @@ cl_down
 export "${NO_AES?}"
 cl_up
 equal "the server lacks it" "$(unset "${NO_AES%%=*}" && server_chooses "$AES:$CHACHA")" $CHACHA
-equal "an older client" "$(server_chooses "$AES:TLS_AES_256_GCM_SHA384")" $AES
+equal "a client without ChaCha20" "$(server_chooses "$AES:TLS_AES_256_GCM_SHA384")" $AES
 same "$WORK/video" "$MNT/video"
 cl_down

@@ -17,7 +17,6 @@
 static struct replica {
     struct meta_client client;
     struct kv *kv;
-    bool is_older; /* it does not know TRASH_READ_RECORDS */
     size_t requests, bytes;
 } replica;
 
@@ -29,8 +28,7 @@ struct walk {
 static void replica_submit(struct meta_client *c, struct meta_req *r)
 {
     (void)c;
-    r->status =
-        replica.is_older && r->name[0] == TRASH_READ_RECORDS[0] ? -ENODATA : ns_read(replica.kv, r);
+    r->status = ns_read(replica.kv, r);
     replica.requests++;
     replica.bytes += r->bytes.len;
     r->done(r);
@@ -119,13 +117,12 @@ static void few_records_are_looked_up_and_many_are_scanned(void **state)
     assert_in_range(replica.requests, 1, 5);
 }
 
-static void missing_records_are_skipped_also_by_an_older_replica(void **state)
+static void missing_records_are_skipped(void **state)
 {
     (void)state;
     log_write(2000, 4000, 0);
-    for (unsigned n = 0; n < 2; n++, replica.is_older = true)
-        for (uint64_t step = 1; step < RECORDS; step = 2 * step + 1)
-            check_walk(step, 2000, 4000);
+    for (uint64_t step = 1; step < RECORDS; step = 2 * step + 1)
+        check_walk(step, 2000, 4000);
 }
 
 static void records_that_do_not_fit_a_page_are_requested_again(void **state)
@@ -142,13 +139,11 @@ static void one_record_is_read_alone_and_a_missing_one_is_stale(void **state)
 
     (void)state;
     log_write(5, 100, 0);
-    for (unsigned n = 0; n < 2; n++, replica.is_older = true) {
-        assert_int_equal(trash_record_read(&replica.client, 7, &texts, &t), 0);
-        assert_int_equal(t.seq, 7);
-        assert_true(replica.is_older || replica.bytes == sizeof(uint32_t) + texts.len);
-        assert_int_equal(trash_record_read(&replica.client, 4, &texts, &t), -ESTALE);
-        assert_int_equal(trash_record_read(&replica.client, 101, &texts, &t), -ESTALE);
-    }
+    assert_int_equal(trash_record_read(&replica.client, 7, &texts, &t), 0);
+    assert_int_equal(t.seq, 7);
+    assert_int_equal(replica.bytes, sizeof(uint32_t) + texts.len);
+    assert_int_equal(trash_record_read(&replica.client, 4, &texts, &t), -ESTALE);
+    assert_int_equal(trash_record_read(&replica.client, 101, &texts, &t), -ESTALE);
     vs_buf_close(&texts);
 }
 
@@ -174,7 +169,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         LOG_TEST(few_records_are_looked_up_and_many_are_scanned),
-        LOG_TEST(missing_records_are_skipped_also_by_an_older_replica),
+        LOG_TEST(missing_records_are_skipped),
         LOG_TEST(records_that_do_not_fit_a_page_are_requested_again),
         LOG_TEST(one_record_is_read_alone_and_a_missing_one_is_stale),
         LOG_TEST(a_malformed_list_of_records_is_refused),

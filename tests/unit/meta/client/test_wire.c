@@ -525,7 +525,7 @@ static void an_unknown_operation_or_a_newer_format_is_refused(void **state)
     ask.data[5] = OPS + 1;
     sum(ask.data, ask.len);
     assert_int_equal(try_ask(ask.data, ask.len), -VS_ECORRUPT);
-    answer.data[4] = META_WIRE_FORMAT + 2; /* The next one marks ACLs. */
+    answer.data[4] = META_WIRE_FORMAT + 1;
     sum(answer.data, answer.len);
     assert_int_equal(try_answer(answer.data, answer.len, META_GETATTR, 0), -VS_ENEWER);
     vs_buf_close(&ask);

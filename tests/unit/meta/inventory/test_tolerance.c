@@ -10,7 +10,7 @@
 
 #define BUCKET 0xb
 
-/* Each hexadecimal digit of `disks` is a disk; 0 is a node of an older version. */
+/* Each hexadecimal digit of `disks` is a disk. */
 static struct hardware {
     unsigned disks, machine;
 } hardware[RIG_STORES];
@@ -53,16 +53,14 @@ static void the_units_with_the_most_fragments_fail_first(void **state)
         struct hardware of[RIG_STORES];
         struct {
             unsigned disks, machines, of_disks, of_machines;
-            bool has_machines;
         } is;
     } rows[] = {
-        { { { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 1, true } },
-        { { { 1, 1 }, { 2, 2 }, { 3, 3 }, { 4, 4 }, { 5, 5 } }, { 2, 2, 5, 5, true } },
-        { { { 1, 1 }, { 2, 1 }, { 3, 2 }, { 4, 2 }, { 5, 3 } }, { 2, 1, 5, 3, true } },
-        { { { 1, 1 }, { 2, 1 }, { 3, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 3, 1, true } },
-        { { { 0x16, 1 }, { 0x27, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 2, 0, 7, 1, true } },
-        { { { 0x12, 1 }, { 2, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 1, 0, 5, 1, true } },
-        { { { 1, 1 }, { 0, 0 }, { 0, 0 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 2, false } },
+        { { { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 1, 1 } },
+        { { { 1, 1 }, { 2, 2 }, { 3, 3 }, { 4, 4 }, { 5, 5 } }, { 2, 2, 5, 5 } },
+        { { { 1, 1 }, { 2, 1 }, { 3, 2 }, { 4, 2 }, { 5, 3 } }, { 2, 1, 5, 3 } },
+        { { { 1, 1 }, { 2, 1 }, { 3, 1 }, { 1, 1 }, { 1, 1 } }, { 0, 0, 3, 1 } },
+        { { { 0x16, 1 }, { 0x27, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 2, 0, 7, 1 } },
+        { { { 0x12, 1 }, { 2, 1 }, { 3, 1 }, { 4, 1 }, { 5, 1 } }, { 1, 0, 5, 1 } },
     };
     const struct place_value v = on_first_nodes(3, 2);
     struct tolerance_map m;
@@ -74,7 +72,6 @@ static void the_units_with_the_most_fragments_fail_first(void **state)
             assert_int_equal(m.worst.machines, rows[i].is.machines);
             assert_int_equal(m.worst.of_disks, rows[i].is.of_disks);
             assert_int_equal(m.worst.of_machines, rows[i].is.of_machines);
-            assert_int_equal(m.worst.has_machines, rows[i].is.has_machines);
             tolerance_map_add(&m, &v, UINT64_MAX);
         }
     }

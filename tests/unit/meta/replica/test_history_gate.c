@@ -60,13 +60,12 @@ static int meet(struct fixture *f, uint32_t pid, const char *history)
     return history_gate_meet(f->gate, pid, header);
 }
 
-static void an_upgraded_replica_works_with_older_versions(void **state)
+static void replicas_that_were_never_rebuilt_share_a_history(void **state)
 {
     struct fixture *f = *state;
 
     restart(f);
     assert_true(history_gate_may_send(f->gate, 2));
-    assert_int_equal(history_gate_meet(f->gate, 2, NULL), 0);
     assert_int_equal(meet(f, 3, "0"), 0);
 }
 
@@ -76,7 +75,7 @@ static void a_rebuilt_replica_sends_only_to_its_history(void **state)
 
     start_rebuilt(f);
     assert_false(history_gate_may_send(f->gate, 2));
-    assert_int_equal(history_gate_meet(f->gate, 2, NULL), -EXDEV);
+    assert_int_equal(meet(f, 2, "0"), -EXDEV);
     assert_false(history_gate_may_send(f->gate, 2));
     assert_true(history_gate_is_foreign(f->gate, 2));
     assert_int_equal(meet(f, 2, "7 2:20"), 0);
@@ -124,7 +123,7 @@ static void a_new_member_adopts_the_history_of_those_that_stay(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(an_upgraded_replica_works_with_older_versions, setup,
+        cmocka_unit_test_setup_teardown(replicas_that_were_never_rebuilt_share_a_history, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_rebuilt_replica_sends_only_to_its_history, setup,
                                         teardown),

@@ -402,7 +402,7 @@ static void three_machines_must_survive_one_with_chunks_and_metadata(void **stat
     x->f.repair.is_counting = true;
     check(x, "ok", "not_counted", "fault tolerance is unknown");
     x->f.repair.is_counting = false;
-    *t = (struct tolerance){ .is_known = true, .has_machines = true, .of_machines = 1 };
+    *t = (struct tolerance){ .is_known = true, .of_machines = 1 };
     check(x, "degraded", "machine_data", "Add disks on the other machines");
     t->of_machines = 3;
     t->scheme = (struct vs_redundancy){ VS_RED_RS, 2, 2 };
@@ -419,9 +419,6 @@ static void three_machines_must_survive_one_with_chunks_and_metadata(void **stat
     check(x, "degraded", "machine_metadata", "2 of 3 metadata replicas are on one machine");
     t->of_machines = 2;
     check(x, "ok", "none", "only two machines: the loss of one can stop the metadata");
-    t->of_machines = 3;
-    x->replicas[2].machine = 0; /* an older version */
-    check(x, "ok", "none", "all is well");
 }
 
 int main(void)

@@ -120,19 +120,17 @@ static void refuse_open(void *status, struct meta_req *r)
         r->status = *(int *)status;
 }
 
-static void an_open_succeeds_with_older_replicas_or_a_damaged_manifest(void **state)
+static void an_open_succeeds_with_a_damaged_manifest(void **state)
 {
-    int errors[] = { -EOPNOTSUPP, -VS_ECORRUPT };
+    int error = -VS_ECORRUPT;
     struct names_rig *r = *state;
+    struct file *f;
 
     names_rig_put(r, ROOT, "video", "bytes");
-    for (size_t n = 0; n < sizeof(errors) / sizeof(errors[0]); n++) {
-        struct file *f = open_remotely(r, refuse_open, &errors[n]);
-
-        assert_null(f->inode->content);
-        names_rig_check_file(r, f, "bytes");
-        inbox_release(r->fs, f);
-    }
+    f = open_remotely(r, refuse_open, &error);
+    assert_null(f->inode->content);
+    names_rig_check_file(r, f, "bytes");
+    inbox_release(r->fs, f);
 }
 
 static void truncate_open(void *bytes, struct meta_req *r)
@@ -161,7 +159,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(an_open_locates_the_probe_ranges_and_nothing_else),
         TEST(the_index_is_located_even_if_the_ranges_exceed_the_limits),
-        TEST(an_open_succeeds_with_older_replicas_or_a_damaged_manifest),
+        TEST(an_open_succeeds_with_a_damaged_manifest),
         TEST(a_truncated_response_costs_only_its_hints),
     };
 
