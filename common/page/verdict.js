@@ -6,7 +6,7 @@ import { count, make } from "./text.js";
 /** @typedef {{text: string, command?: string, action?: string, node?: string}} Remedy */
 /** @typedef {{cause: string, state: string, title: string, place?: string, consequence?: string, nodes: string[], files?: string[],
  *   files_count?: number, rebuilt_percent?: number, seconds_left?: number, remedies: Remedy[]}} Problem */
-/** @typedef {{state: string, summary?: string, advice?: string, problems?: Problem[], files?: number, chunks?: number,
+/** @typedef {{state: string, summary?: string, problems?: Problem[], files?: number, chunks?: number,
  *   tolerates?: {disks: number}}} Verdict */
 /** @typedef {(remedy: Remedy, isPrimary: boolean) => HTMLElement | null} ButtonMaker */
 
@@ -28,7 +28,7 @@ const toneOf = (/** @type {string} */ state) => (state === "lost" || state === "
  * @param {string} totals
  * @returns {[string, string]} the headline, and the line below it */
 function wordsOf(report, totals) {
-  const summary = capitalized(report.summary ?? report.advice ?? "");
+  const summary = capitalized(report.summary ?? "");
   const faults = (report.problems ?? []).filter((problem) => problem.state !== "ok").length;
   const remark = summary === "All is well" ? totals : `${summary}. ${totals}`;
   if (report.state === "ok" && !report.tolerates) return [totals ? "Checking the files" : "No fault was found", remark];

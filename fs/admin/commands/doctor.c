@@ -397,14 +397,13 @@ static char *remedies_of(const struct vs_json *problem)
     return text;
 }
 
-/* Each fault is a finding. A mount of version 1.0 has only its advice. */
+/* Each fault is a finding. */
 static void check_verdict(struct doctor *d, const struct vs_json *status)
 {
     const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
 
-    if (cli_state_is(status, "ok") || problem == NULL) {
-        doctor_found(d, "verdict", cli_state_is(status, "ok") ? NULL : "follow that advice",
-                     "%s: %s", cli_text(status, "state"), cli_text(status, "advice"));
+    if (cli_state_is(status, "ok")) {
+        doctor_found(d, "verdict", NULL, "ok: %s", cli_text(status, "advice"));
         return;
     }
     for (; problem != NULL; problem = vs_json_next(problem)) {

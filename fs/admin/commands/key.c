@@ -31,7 +31,7 @@ static int ask(const char *mount, const char *was, const char *now, char **ret, 
         r = cli_fail_answer(mount);
     if (r == 0 && ret != NULL)
         *ret = strdup(text);
-    *ret_on_nodes = true; /* An earlier version does not report it. */
+    *ret_on_nodes = false;
     (void)vs_json_get_bool(answer, "on_nodes", ret_on_nodes);
     return r;
 }

@@ -117,10 +117,6 @@ static void nodes_print(const struct vs_json *report)
     }
     disks_print(nodes);
     problem_view_print_blocks(report);
-    if (vs_json_get(report, "problems") == NULL && !cli_state_is(report, "ok")) {
-        cli_print_escaped(problem_view_summary(report));
-        putchar('\n');
-    }
 }
 
 /* Copy the verdict of a mount, and what it has just learned from the replicas. */

@@ -125,8 +125,8 @@ static int library_add(struct plan_disks *d)
     if (space == NULL)
         return status == NULL ? 1 : cli_fail("%s", cli_text(status, "advice"));
     if (n == NULL)
-        return cli_fail("%s: no plan while a node is not up, with a bucket, or if the mount is of "
-                        "an older version; give the sizes of the disks instead",
+        return cli_fail("%s: no plan while a node is not up, or with a bucket; give the sizes "
+                        "of the disks instead",
                         d->mount);
     for (; r == 0 && n != NULL; n = vs_json_next(n))
         r = store_add(d,

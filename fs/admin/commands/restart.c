@@ -19,12 +19,10 @@ int cli_restart(struct cli_args *a)
         return cli_fail("%s is not a V-Stack mount", mount);
     fd = restart_socket_connect(&id);
     if (fd == -ECONNREFUSED && mount_unit_has_data(id.data))
-        return cli_fail("%s has no supervisor, because an older release has started it; "
-                        "run " MOUNT_UNIT_RESTART,
-                        mount);
+        return cli_fail("%s has no supervisor; run " MOUNT_UNIT_RESTART, mount);
     if (fd == -ECONNREFUSED || fd == -EPERM)
-        return cli_fail("%s has no supervisor here: it has exited, is of an older release, or runs "
-                        "in a container; run vstackfs umount %s, and mount it again",
+        return cli_fail("%s has no supervisor here: it has exited, or runs in a container; "
+                        "run vstackfs umount %s, and mount it again",
                         mount, cli_quote(mount, word));
     if (fd < 0)
         return cli_fail("cannot reach the supervisor of %s: %s", mount, strerror(-fd));

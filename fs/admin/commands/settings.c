@@ -205,8 +205,6 @@ static void config_print(const struct vs_json *config)
         const char *text = vs_json_get_text(config, rules[i].key);
         char line[64];
 
-        if (vs_json_get(config, rules[i].key) == NULL) /* The mount is of an older version. */
-            continue;
         if (text != NULL)
             snprintf(line, sizeof(line), "%s=%s", rules[i].key, text);
         else

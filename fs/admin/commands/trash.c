@@ -234,7 +234,7 @@ static int run_policy(struct cli_args *a)
     return run(a, a->rest[0], &q);
 }
 
-/* `trash empty --dry-run` sends a listing, because an older mount would ignore the flag. */
+/* `trash empty --dry-run` asks only for a listing. */
 static int preview_empty(const struct cli_args *a)
 {
     struct trash_request q = { .verb = TRASH_LIST };

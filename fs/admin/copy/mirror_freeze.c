@@ -72,7 +72,7 @@ int mirror_freeze_add(struct mirror_freeze *f, const char *mount)
                                      &(struct trash_request){ .verb = TRASH_CONFIG, .days = -1 }),
                                  *list = NULL;
     const struct vs_json *trash = vs_json_get(totals, "trash");
-    /* For a mount of version 1.1, every hold is an alarm. */
+    /* A missing count is no evidence that the holds are harmless. */
     const bool knows_alarms =
         cli_number(trash, "held_files") == 0 || vs_json_get(trash, "alarm_files") != NULL;
     int r = 0;

@@ -289,9 +289,7 @@ int mirror_open(struct mirror *m, const char *source, const char *destination)
     m->named.fd = fcntl(m->source.sources->fd, F_DUPFD_CLOEXEC, 0);
     r = m->named.path != NULL ? mirror_identity(m->named.fd, identity) : -ENOMEM;
     if (r < 0)
-        return cli_fail("%s: cannot identify it: %s", source,
-                        r == -ENODATA ? "the mount is too old; run vstackfs restart"
-                                      : strerror(-r));
+        return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
     if (open_target(m, identity) != 0 || pair(m, identity) != 0)
         return 1;
     mirror_check_hold(m);

@@ -81,8 +81,8 @@ int mirror_settings_save_library(int source, const char *folder, int root, int s
     VS_AUTO_FREE char *text = NULL;
     int r;
 
-    if (settings == NULL) /* The mount is of an earlier version. */
-        return 0;
+    if (settings == NULL)
+        return -EIO;
     vs_json_set_text(settings, "folder", folder);
     text = vs_json_print(settings, false);
     r = text != NULL ? update_text(root, SETTINGS_OF_MIRROR, text) : -ENOMEM;

@@ -180,8 +180,9 @@ void restore_library_settings(struct copy *c)
 
     if (wanted == NULL || present == NULL) {
         copy_report(c, COPY_SETTING, c->first,
-                    "the mirror or the mount is of an earlier version; set the trash's retention "
-                    "and policies, the redundancy schemes and the inbox's owner again");
+                    "the library's settings are not in the mirror, or cannot be read; set the "
+                    "trash's retention and policies, the redundancy schemes and the inbox's owner "
+                    "again");
         return;
     }
     if (is_root && c->target.was_mirrored) {

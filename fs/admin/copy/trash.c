@@ -56,7 +56,7 @@ void copy_trash_report(const struct copy *c)
 
     if (c->trashed > 0)
         (void)cli_fail("warning: %" PRIu64 " exported files take space in the trash; bypassing it "
-                       "needs root or the owner of the mount, and a cluster that is fully upgraded",
+                       "needs root or the owner of the mount",
                        (uint64_t)c->trashed);
     if (trash_number(status, "held_files") > trash_number(c->library.status, "held_files"))
         (void)cli_fail("warning: the trash holds some exported files; see vstackfs trash ls");

@@ -10,11 +10,6 @@
 
 #define WRAP_COLUMNS_MAX 80
 
-const char *problem_view_summary(const struct vs_json *report)
-{
-    return past_text(report, vs_json_get(report, "summary") != NULL ? "summary" : "advice");
-}
-
 void problem_view_titles(struct lines *l, const struct vs_json *report, unsigned count_max)
 {
     const struct vs_json *problem = vs_json_first(vs_json_get(report, "problems"));
@@ -55,7 +50,7 @@ void problem_view_print_headline(const struct vs_json *report)
 {
     const bool is_mount = vs_json_get(report, "mountpoint") != NULL;
     const char *subject = past_text(report, is_mount ? "mountpoint" : "cluster");
-    const char *summary = problem_view_summary(report);
+    const char *summary = past_text(report, "summary");
 
     print_escaped(subject, strlen(subject));
     fputs(": ", stdout);

@@ -1,14 +1,11 @@
 /* problem_view: the verdict of a report (meta/report/verdict.h) in a terminal.
  *
- * A report of version 1.0 has no list of problems; its advice is shown instead. Threads: none. */
+ * Threads: none. */
 #ifndef VS_FS_ADMIN_TERMINAL_PROBLEM_VIEW_H
 #define VS_FS_ADMIN_TERMINAL_PROBLEM_VIEW_H
 
 #include "common/base/json.h"
 #include "fs/admin/terminal/lines.h"
-
-/* Return what follows "MOUNT: STATE: " in the first line. */
-const char *problem_view_summary(const struct vs_json *report);
 
 /* Append the title of each problem, or at most `count_max` lines. */
 void problem_view_titles(struct lines *l, const struct vs_json *report, unsigned count_max);

@@ -281,7 +281,7 @@ void status_view_facts(struct lines *l, const struct vs_json *status, int64_t no
 
 /* ---- tables ---- */
 
-/* Members of older releases, and those that are down, report no version. */
+/* Members that are down report no version. */
 static void append_remarks(struct row *r, const struct vs_json *member)
 {
     if (has(member, "version"))

@@ -28,7 +28,7 @@ static void head(struct lines *l, const struct past *p, const struct vs_json *no
     const struct repair_report report = repair_report_read(repair);
 
     lines_add(l, "%s: %s: %s", past_text(now, "mountpoint"), past_text(now, "state"),
-              problem_view_summary(now));
+              past_text(now, "summary"));
     problem_view_titles(l, now, PROBLEM_ROWS_MAX);
     lines_add(l, "read %s, from nodes %s, written %s; cache %s of %s; free space %s",
               rate_of(p, "reads", "bytes_delivered", a),

@@ -222,9 +222,7 @@ enum work_state work_step(struct work *w, const struct vs_json *status, uint64_t
     if (w->kind != WORK_SCRUB && !r.is_known)
         SET_TEXT(w->obstacle, "the repair does not report its state");
     else if (w->kind != WORK_SCRUB && w->kind != WORK_DRAIN && r.settings_age_ms == 0)
-        SET_TEXT(
-            w->obstacle,
-            "its end cannot be confirmed; are the mount and the replicas of an older version?");
+        SET_TEXT(w->obstacle, "the repair has not read the redundancy settings yet");
     if (mark != w->mark)
         w->moved_ms = elapsed_ms;
     if (mark != w->mark || w->obstacle[0] == '\0')

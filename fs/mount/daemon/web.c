@@ -99,15 +99,17 @@ int web_child_main(int argc, char **argv)
     uint16_t port;
     int listen_fd;
 
-    if (argc < 7) /* After an upgrade, a supervisor of an older release passes fewer arguments. */
+    if (argc < 8) {
+        puts("the web interface of this release needs a new mount");
         return 1;
+    }
     config = (struct web_config){ .mountpoint = argv[1],
                                   .listen = argv[2],
                                   .beyond_loopback = strcmp(argv[3], WEB_CHILD_LAN) == 0,
                                   .users_file = argv[4],
                                   .always_sign_in = strcmp(argv[5], WEB_CHILD_ALWAYS) == 0,
-                                  .manages = argc > 7 && strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
-                                  .hosts = argc > 8 ? argv[8] : NULL,
+                                  .manages = strcmp(argv[7], WEB_CHILD_MANAGE) == 0,
+                                  .hosts = argv[8], /* NULL if there is none */
                                   .tls = argv[6][0] != '\0' ? argv[6] : NULL };
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN); /* It asks the mount to open its log again. */

@@ -3,7 +3,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
-#include "fs/mount/fuse/wire.h"
 #include "fs/mount/tree/file_acl.h"
 #include <string.h>
 #include <sys/stat.h>
@@ -96,10 +95,6 @@ void fuse_acl_set(fuse_req_t req, fuse_ino_t ino, uint32_t flag, const char *val
 {
     struct fuse_call *c;
 
-    if (!fuse_wire_has_acls()) {
-        fuse_reply_err(req, EOPNOTSUPP);
-        return;
-    }
     if (control_owns(ino)) { /* `setfacl -R` of the library includes the file `ignore`. */
         fuse_reply_err(req, ino == CONTROL_INO_IGNORE ? 0 : EPERM);
         return;

@@ -251,8 +251,6 @@ void fuse_stat(const struct ns_attr *attr, struct stat *ret)
                        .st_atim = fuse_time(attr->atime),
                        .st_mtim = fuse_time(attr->mtime),
                        .st_ctim = fuse_time(attr->ctime) };
-    if ((attr->flags & NS_F_ACL) != 0 && !fuse_wire_has_acls())
-        ret->st_mode &= ~(mode_t)0077; /* The mode alone would admit users that the ACL excludes. */
 }
 
 /* Say whether the file is being written. Then only this mount knows its size and times. */

@@ -38,11 +38,6 @@ bool fuse_wire_kills_privs(void)
     return wire_kills;
 }
 
-bool fuse_wire_has_acls(void)
-{
-    return handover_header() == NULL || handover_header()->version > 1;
-}
-
 uint64_t fuse_wire_unique(void)
 {
     return wire_unique;

@@ -59,8 +59,6 @@ void fuse_wire_refuse(struct fuse_session *se, const void *request, size_t len);
 /* Say whether this write, truncate or chown must clear suid and sgid, because the caller may not
  * keep them. This is valid only within a callback, on its thread. */
 bool fuse_wire_kills_privs(void);
-/* Say whether the kernel enforces ACLs. It does not if a release without them began the session. */
-bool fuse_wire_has_acls(void);
 /* Return the number of this request. This is valid only within a callback, on its thread. */
 uint64_t fuse_wire_unique(void);
 

@@ -69,7 +69,9 @@ int handover_attach(int fd)
         return -ENOMEM;
     memory.is_takeover = true;
     memory.is_pending = true;
-    return memory.header->version >= 1 && memory.header->version <= HANDOVER_VERSION ? 0 : -EPROTO;
+    if (memory.header->version < HANDOVER_VERSION_MIN || memory.header->version > HANDOVER_VERSION)
+        return -EPROTO;
+    return 0;
 }
 
 int handover_load(void)

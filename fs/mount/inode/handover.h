@@ -18,13 +18,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Version 2 has the same layout. It says that the kernel enforces ACLs and leaves the umask to the
- * worker, so a worker of version 1 must not take over. Version 3 likewise says that it leaves the
- * file locks of a cluster to the worker. The other direction works. */
-#define HANDOVER_VERSION    3
-#define HANDOVER_NAME_BYTES 255
-#define HANDOVER_INIT_BYTES 256
-#define HANDOVER_ANNOUNCERS 8
+/* Version 2, that of release 1.2, has the same layout. Version 3 says that the kernel leaves the
+ * file locks of a cluster to the worker, so a worker of version 2 must not take over. The other
+ * direction works. */
+#define HANDOVER_VERSION     3
+#define HANDOVER_VERSION_MIN 2
+#define HANDOVER_NAME_BYTES  255
+#define HANDOVER_INIT_BYTES  256
+#define HANDOVER_ANNOUNCERS  8
 
 /*            id           target                  parent       count
  * INODE      node id      file of an inbox node   directory    the kernel's lookups

@@ -28,7 +28,7 @@ before=$(fragments)
 for _ in 1 2; do refute vs gc --yes --mount "$MNT" >"$WORK/said"; done
 finds wedding.mkv "$WORK/said"
 refute vs gc --give-up-files --mount "$MNT"
-echo '{"command":"gc","yes":true}' >"$MNT/.vstack/control" # as an earlier program asks
+echo '{"command":"gc","yes":true}' >"$MNT/.vstack/control" # without the check of the command
 status_is '.brake | type' string
 at_least "fragments" "$(fragments)" "$before"
 

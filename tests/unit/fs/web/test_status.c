@@ -17,7 +17,7 @@ static void reports_are_passed_on_whole(void **state)
     (void)state;
     memset(text, 'x', len);
     web_rig_start(&r, web_status_routes, web_status_routes_count);
-    assert_int_equal(web_rig_get(&r, NULL, "/api/status", ""), 404); /* an older mount */
+    assert_int_equal(web_rig_get(&r, NULL, "/api/status", ""), 404);
     web_rig_write(&r, ".vstack/status", text, len);
     web_rig_write(&r, ".vstack/inbox", "{}", 2);
     web_rig_write(&r, ".vstack/live", "[]", 2);

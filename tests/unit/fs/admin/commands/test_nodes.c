@@ -99,7 +99,7 @@ static void a_mount_lists_its_stores(void **state)
 {
     static const char status[] =
         "{\"mountpoint\":\"/m\",\"state\":\"degraded\",\"advice\":\"replace n2\","
-        "\"nodes\":["
+        "\"problems\":[{\"state\":\"degraded\",\"title\":\"n2 is down\"}],\"nodes\":["
         "{\"id\":\"n1\",\"state\":\"up\",\"path\":\"/disk/"
         "1\",\"fragments\":3,\"free_bytes\":1610612736,"
         "\"total_bytes\":2147483648},"
@@ -113,7 +113,7 @@ static void a_mount_lists_its_stores(void **state)
     assert_int_equal(RUN(r, "nodes", "--mount", r->mount), 0);
     assert_non_null(strstr(r->out, "1.5 GiB      2.0 GiB          3"));
     assert_non_null(strstr(r->out, "/disk\\x1b/2\n")); /* moves no cursor */
-    assert_non_null(strstr(r->out, "\nreplace n2\n"));
+    assert_non_null(strstr(r->out, "\n! n2 is down"));
     assert_int_equal(RUN(r, "nodes", "--json", "--mount", r->mount), 0);
     assert_int_equal(vs_json_parse(r->out, strlen(r->out) - 1, &j), 0);
     assert_non_null(vs_json_get_text(j, "advice"));

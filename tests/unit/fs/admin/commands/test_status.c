@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 static const char status[] =
-    "{\"state\":\"degraded\",\"advice\":\"bring the disk back\",\"mountpoint\":\"/mnt/videos\","
+    "{\"state\":\"degraded\",\"summary\":\"bring the disk back\",\"mountpoint\":\"/mnt/videos\","
     "\"files\":3,\"chunks\":40,\"chunks_degraded\":7,\"chunks_lost\":2,\"logical_bytes\":1000,"
     "\"fragment_bytes\":1700,\"new_files_stored_as\":\"rs:2+2\",\"nodes\":["
     "{\"id\":\"n1\",\"state\":\"up\",\"path\":\"/disk/1\"},"

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-static const char live[] = "{\"mountpoint\":\"/mnt\",\"state\":\"ok\",\"advice\":\"all is well\"}";
+static const char live[] = "{\"mountpoint\":\"/mnt\",\"state\":\"ok\",\"summary\":\"all is well\"}";
 
 static void it_is_printed_once(void **state)
 {

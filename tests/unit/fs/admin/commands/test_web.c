@@ -25,11 +25,11 @@ static void a_page_needs_an_address_and_a_mount(void **state)
 
 static void the_child_tells_its_mount_why_there_is_no_page(void **state)
 {
-    char *argv[] = { WEB_CHILD_WORD, "/", "127.0.0.1:0", "loopback", "/none", "no", "", NULL };
+    char *argv[] = { WEB_CHILD_WORD, "/", "127.0.0.1:0", "loopback", "/none", "no", "", "", NULL };
     struct cli_rig *r = *state;
 
     cli_rig_catch(r);
-    assert_int_equal(web_child_main(7, argv), 1);
+    assert_int_equal(web_child_main(8, argv), 1);
     cli_rig_caught(r);
     assert_non_null(strstr(r->out, "not a V-Stack mount"));
 }

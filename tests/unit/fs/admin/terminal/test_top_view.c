@@ -14,7 +14,7 @@ static const char first[] = "{\"written_bytes\":0,\"reads\":{\"bytes_delivered\"
                             "\"uploads\":[{\"path\":\"inbox/new.mkv\",\"size\":1048576}],"
                             "\"nodes\":[{\"id\":\"n1\",\"read_bytes\":0}]}";
 static const char second[] =
-    "{\"mountpoint\":\"/mnt/videos\",\"state\":\"degraded\",\"advice\":\"1 store is down\","
+    "{\"mountpoint\":\"/mnt/videos\",\"state\":\"degraded\",\"summary\":\"1 store is down\","
     "\"written_bytes\":1048576,"
     "\"reads\":{\"bytes_delivered\":2097152,\"cache_bytes\":1024,\"cache_bytes_max\":4096},"
     "\"space\":{\"room_bytes\":1073741824},"
