@@ -112,7 +112,7 @@ def other_machine(b):
 
 
 with Browser(1280, 900) as browser:
-    browser.open(f"{sys.argv[1]}#live")
+    browser.open(f"{sys.argv[1]}#storage")
     for step in (replace_dead, slow_drain, replace_failing, other_machine):
         print(step.__name__, flush=True)
         step(browser)

@@ -130,7 +130,7 @@ def charts(b):
 viewer = threading.Thread(target=watch)
 with Browser(390, 800) as browser:
     screen(browser, 390)
-    browser.open(f"{URL}#live")
+    browser.open(f"{URL}#storage")
     disks(browser)
     viewer.start()
     try:

@@ -44,7 +44,7 @@ def first(b):
 
 def second(b):
     shows(b, "#count", "item")
-    b.run("location.hash = '#live'")
+    b.run("location.hash = '#storage'")
     shows(b, ".verdict", "1 file cannot be read")
     shows(b, ".problem .files", "Wedding.mp4")
     press(b, "#go-trash")

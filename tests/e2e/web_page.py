@@ -84,7 +84,7 @@ def keyboard(b):
 
 
 def live(b):
-    b.open(URL + "/#live")
+    b.open(URL + "/#storage")
     b.wait("return document.querySelectorAll('#disks li').length === 5")
     text = b.run("return document.querySelector('#live').innerText")
     check("live", text, all(word in text for word in ("Playing now", "Read scheduler", "Disks", "n5")))

@@ -123,7 +123,7 @@ def trash(b):
 
 
 def account(b):
-    go(b, "#account")
+    go(b, "#settings")
     shows(b, "#settings", "Amber Coast")
     look(b, "settings")
 
@@ -134,7 +134,7 @@ def lose_disks(*numbers):
 
 
 def storage(b):
-    go(b, "#live")  # the address of earlier versions
+    go(b, "#storage")
     shows(b, "#storage", "All files are protected")
     for answer in ("Any 2 disks", "% full", "offsite", "No damage found"):
         shows(b, ".answers", answer)

@@ -17,17 +17,10 @@ const char *cli_word_below(const struct cli_command *parent, const struct cli_co
     return blank + 1;
 }
 
-/* "ls" and "list" are the same subcommand. */
-static const char *canonical(const char *word)
-{
-    return strcmp(word, "list") == 0 ? "ls" : word;
-}
-
 const struct cli_command *cli_find(const struct cli_command *parent, const char *word)
 {
     for (const struct cli_command *c = cli_commands; c->name != NULL; c++)
-        if (cli_word_below(parent, c) != NULL &&
-            strcmp(canonical(cli_word_below(parent, c)), canonical(word)) == 0)
+        if (cli_word_below(parent, c) != NULL && strcmp(cli_word_below(parent, c), word) == 0)
             return c;
     return NULL;
 }

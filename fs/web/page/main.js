@@ -1,5 +1,5 @@
-// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage (formerly #live), #settings (formerly
-// #account) or #play=PATH. So links, bookmarks and the back button work. What the viewer may not do is not shown.
+// Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage, #settings or #play=PATH.
+// So links, bookmarks and the back button work. What the viewer may not do is not shown.
 import { drawIcons } from "./icons.js";
 import { leaveLibrary, loadTopFolders, markTopFolder, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
@@ -28,7 +28,7 @@ function route() {
   const hash = video === null ? location.hash.slice(1) : shown ?? folderLink(folderOf(video)).slice(1);
   followAddress();
   if (hash === "content" && shown !== null) return; // The skip link only moves the focus.
-  const view = new Map([["content", ""], ["live", "storage"], ["account", "settings"]]).get(hash) ?? hash;
+  const view = hash === "content" ? "" : hash;
   if (view !== shown) show(view);
 }
 

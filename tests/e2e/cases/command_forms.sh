@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Forms of commands that users try: `list` for `ls`, `info` and `restore` with a folder, and --dry-run for the trash.
+# Forms of commands that users try: `info` and `restore` with a folder, and --dry-run for the trash.
 . "$(dirname "$0")/../lib.sh"
 
 trash_files() {
@@ -19,10 +19,6 @@ vs_refused "not a folder in a V-Stack mount" info "$WORK"
 
 rm -r "$MNT/old"
 vs_refused "vstackfs trash restore $MNT/old" restore "$MNT/old"
-equal "trash list" "$(vs trash list --mount "$MNT")" "$(vs trash ls --mount "$MNT")"
-vs inbox list --mount "$MNT"
-echo "a long password" | vs web-user add anna --web-users "$WORK/users"
-equal "web-user ls" "$(vs web-user ls --web-users "$WORK/users")" "$(vs web-user list --web-users "$WORK/users")"
 
 equal "the preview" "$(vs trash empty --dry-run --json --mount "$MNT" | jq .would_delete_files)" 2
 vs trash empty --dry-run --mount "$MNT" | grep -F "old/c"
