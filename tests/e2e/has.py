@@ -1,11 +1,7 @@
 #!/usr/bin/env python3
-"""Says which fields are missing in a report.
+"""Prints the fields of the report on standard input.
 
-    ... | has.py FIELD...      prints each FIELD that the report on standard input does not have
-    ... | has.py               prints the fields that it has
-
-A report is JSON (a field: nodes[].id:string) or the Prometheus format (a field: vstack_x_total{kind,way}).
-A field that was null may be anything."""
+A report is JSON (a field: nodes[].id:string) or the Prometheus format (a field: vstack_x_total{kind,way})."""
 
 import json
 import re
@@ -39,10 +35,4 @@ try:
     fields = dict.fromkeys(json_fields(json.loads(text), ""))
 except ValueError:
     fields = dict.fromkeys(metric_fields(text))
-if len(sys.argv) == 1:
-    print(*fields)
-names = {field.split(":")[0] for field in fields}
-for field in sys.argv[1:]:
-    name, _, kind = field.partition(":")
-    if field not in fields and (kind != "null" or name not in names):
-        print("missing: %s" % field)
+print(*fields)

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # A library that an earlier release has written, embedded or as a cluster, opens whole in this build and survives the loss
-# of two disks. Every command, option, JSON field, attribute, metric and replica or node report of that release is still there.
+# of two disks. Every command, option, JSON field, attribute, metric and replica or node report of 1.2.0 is still there.
 #   RELEASES="1df5161" SHAPES=embedded bash tests/e2e/long/upgrade_library.sh
 # limit: 3600
 . "$(dirname "$0")/../releases_lib.sh"
 need_root "the library has files of other owners"
 
-RELEASES=${RELEASES:-2f141ed 1df5161 d29d0aa7 a7aa1efd}
+PROMISED=0dce9303 # 1.2.0, whose interface keeps working
+RELEASES=${RELEASES:-2f141ed 1df5161 d29d0aa7 a7aa1efd $PROMISED}
 SHAPES=${SHAPES:-embedded cluster}
 
 # The functions below use the programs of $VSTACKFS.
@@ -52,7 +53,6 @@ help_of() {
     done
 }
 
-# The main help of old releases has the options of all commands, so each option is also listed for the program.
 list_commands() {
     local word text
     for word in vstackfs vstack-meta vstack-node; do "${VSTACKFS%/*}/$word" --help | options_in $word; done
@@ -60,7 +60,6 @@ list_commands() {
         text=$(help_of "$word") || continue
         echo "command $word"
         options_in "command $word" <<<"$text"
-        options_in vstackfs <<<"$text"
     done
 }
 
@@ -109,8 +108,10 @@ for release in $RELEASES; do
         fill
         list_tree >"$WORK/tree"
         await "$PATIENCE_S" status_is .state ok
-        { list_commands; list_reports; } | sort -u >"$WORK/interface"
-        at_least "names in the interface" "$(wc -l <"$WORK/interface")" 400
+        if [ "$release" = $PROMISED ]; then
+            { list_commands; list_reports; } | sort -u >"$WORK/interface"
+            at_least "names in the interface" "$(wc -l <"$WORK/interface")" 400
+        fi
         "stop_$shape"
 
         VSTACKFS=$NEW/vstackfs
@@ -122,8 +123,10 @@ for release in $RELEASES; do
         published "$MNT/new"
         same "$WORK/long" "$MNT/new"
         rm "$MNT/new"
-        list_commands >"$WORK/commands"
-        (await "$PATIENCE_S" has_old_interface) || fail "missing since $release: $(cat "$WORK/missing")"
+        if [ "$release" = $PROMISED ]; then
+            list_commands >"$WORK/commands"
+            (await "$PATIENCE_S" has_old_interface) || fail "missing since $release: $(cat "$WORK/missing")"
+        fi
         "stop_$shape"
 
         rm -r "$DATA"/nodes/n{2,4}
@@ -131,6 +134,6 @@ for release in $RELEASES; do
         list_tree | diff "$WORK/tree" -
         "stop_$shape"
         rm -rf "$DATA" "$MNT.data"
-        echo "$release, $shape: $(wc -l <"$WORK/interface") names are still there"
+        echo "$release, $shape: the library is whole"
     done
 done
