@@ -4,7 +4,7 @@
 # The vstackfs program: the table of commands, and one file per command
 ROOMS += fs/admin/commands
 
-# The processes of a mount: its options, the supervisor, the worker, the watchdog and the web server
+# The processes of a mount: the supervisor, the worker, the watchdog and the web server
 ROOMS += fs/mount/daemon
 
 # Cluster management: starting and stopping daemons, membership and certificates
@@ -18,6 +18,9 @@ ROOMS += fs/admin/disks
 
 # One machine of a cluster: the list of machines, and the certificates, settings and units that follow from it; recovery from the loss of all replicas
 ROOMS += fs/admin/setup
+
+# The options of a mount, and their parser
+ROOMS += fs/mount/options
 
 # The copy engine of import and export: scanning, copying, verifying and deleting
 ROOMS += fs/admin/copy

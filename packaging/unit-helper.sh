@@ -57,7 +57,7 @@ is_empty() {
 would_be_second_library() {
     case $unit in vstack-node@* | vstack-meta@*) return 1 ;; esac
     for option; do
-        case $option in --cluster | --cluster=* | cluster=* | *,cluster=* | -ocluster=*) return 1 ;; esac
+        case $option in --cluster=*) return 1 ;; esac
     done
     [ -s "$record" ] && ! was_started
 }
@@ -96,16 +96,13 @@ prepare() {
     if was_started || would_be_second_library "$@"; then
         for_disk=await_disk existing=--existing
     fi
-    previous='' flag=$existing
+    flag=$existing
     for option; do
-        case $previous=$option in
-        --disk=*) $for_disk "$option" ;;
-        --cache-dir=*) await_disk "$option" ;;
-        *=--existing) flag= ;; # The daemons refuse an option that is given twice.
-        *=--disk=*) $for_disk "${option#*=}" ;;
-        *=--cache-dir=*) await_disk "${option#*=}" ;;
+        case $option in
+        --existing) flag= ;; # The daemons refuse an option that is given twice.
+        --disk=*) $for_disk "${option#*=}" ;;
+        --cache-dir=*) await_disk "${option#*=}" ;;
         esac
-        previous=$option
     done
     mkdir -p "${environment%/*}"
     echo "EXISTING=$flag" >"$environment"
@@ -125,6 +122,16 @@ case $action in
 prepare)
     owner=$3 data=$4
     shift 4
+    if [ "$owner" = root ]; then
+        # The mount's parser prints one option per line. The mount reports a mistake itself, and does not start.
+        options=$(PATH="@BIN@:$PATH" vstackfs --print-options "$@" 2>/dev/null) || [ $? = 1 ]
+        set --
+        while IFS= read -r option; do
+            set -- "$@" "$option"
+        done <<END
+$options
+END
+    fi
     prepare "$@"
     ;;
 started)

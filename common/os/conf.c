@@ -173,6 +173,13 @@ static const char *option_value(const struct conf_option *o)
     return option_name(o) + strcspn(option_name(o), " =");
 }
 
+void vs_conf_word(const struct conf_option *o, char *ret, size_t bytes)
+{
+    const char *name = option_name(o);
+
+    snprintf(ret, bytes, "%s%.*s", name[0] == '-' ? "" : "--", (int)(option_value(o) - name), name);
+}
+
 int conf_choice(const struct conf_value *v)
 {
     const char *word = option_value(v->option);

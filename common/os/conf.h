@@ -85,6 +85,9 @@ int vs_conf_parse_item(const struct conf_command *c, void *values, const char *i
 /* Say whether `word`, up to a '=' or a blank, names this option. Leading "--" may be left out. */
 bool vs_conf_is(const struct conf_option *o, const char *word);
 
+/* Write the word that gives this option on a command line: "--cache" for "-o cache=SIZE". */
+void vs_conf_word(const struct conf_option *o, char *ret, size_t bytes);
+
 /* Return how many typing errors separate two words, which end at a '=' or a blank, or
  * CONF_TYPOS_FAR if one is unlikely to be meant as the other. */
 #define CONF_TYPOS_FAR 3u

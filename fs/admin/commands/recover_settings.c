@@ -1,6 +1,7 @@
 /* recover_settings: the data directory of a recovery, and what mount.conf says about it. */
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/recover.h"
+#include "fs/admin/setup/unit_options.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -55,8 +56,10 @@ int recover_complete_place(struct recover *rec, const char *text,
     return s3_place_complete(text, &options, ret, rec->why);
 }
 
-static void unit_take_option(struct recover_unit *u, const char *name, const char *value)
+static void unit_take_option(void *arg, const char *name, const char *value)
 {
+    struct recover_unit *u = arg;
+
     if (strcmp(name, "--disk") == 0 && u->disk_count < CLI_DISKS_MAX)
         u->disks[u->disk_count++] = value;
     else if (strcmp(name, "--key-file") == 0)
@@ -73,26 +76,14 @@ static void unit_take_option(struct recover_unit *u, const char *name, const cha
         u->bucket.size = value;
 }
 
-static void unit_read(struct recover_unit *u, const char *conf)
+/* Options behind a mistake might name disks, which the recovery must not miss. */
+static int unit_read(struct recover *rec, const char *conf)
 {
-    const char *previous = "";
-    char *rest = u->options, *word;
+    struct recover_unit *u = &rec->unit;
 
     u->has_data = true;
     (void)unit_setting(conf, "MOUNTPOINT", u->mountpoint);
-    (void)unit_setting(conf, "OPTIONS", u->options);
-    while ((word = unit_next_word(&rest)) != NULL) {
-        char *equals = strchr(word, '=');
-
-        if (strncmp(word, "--", 2) == 0 && equals != NULL) {
-            *equals = '\0';
-            unit_take_option(u, word, equals + 1);
-            previous = "";
-        } else {
-            unit_take_option(u, previous, word);
-            previous = word;
-        }
-    }
+    return unit_options_read(u->options, rec->why, unit_take_option, u);
 }
 
 /* The data directory of a mount without --data. */
@@ -123,6 +114,6 @@ int recover_read_settings(struct recover *rec, const char *dir)
         r = make_absolute(rec, dir != NULL ? dir : configured, rec->data);
     rec->unit = (struct recover_unit){ .has_data = false };
     if (r == 0 && has_unit && strcmp(configured, rec->data) == 0)
-        unit_read(&rec->unit, conf);
+        r = unit_read(rec, conf);
     return r;
 }

@@ -3,7 +3,8 @@
  *   vstackfs MOUNTPOINT        mounts (a word without '/' is a command: use ./name)
  *   vstackfs COMMAND ...       runs a command (fs/admin/commands/commands.c)
  *   vstackfs --complete ...    lists the words that can follow, for shell completion
- *   vstackfs --check-settings FILE   reports the mistakes in mount.conf, for its unit
+ *   vstackfs --check-settings FILE   reports the mistakes in the settings of a unit
+ *   vstackfs --print-options ...     prints the options of a mount in one form, for its unit
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
  *   vstackfs --guard MNT       child that aborts the connection of a mount
@@ -37,6 +38,8 @@ int main(int argc, char **argv)
         return cli_complete(argc - 2, argv + 2);
     if (strcmp(argv[1], SETTINGS_CHECK_WORD) == 0 && argc == 3)
         return settings_check_main(argv[2]);
+    if (strcmp(argv[1], MOUNT_OPTIONS_PRINT_WORD) == 0)
+        return mount_options_print_main(argc - 2, argv + 2);
     if (strcmp(argv[1], LINK_WORKER_WORD) == 0)
         return worker_main(argc - 2, argv + 2);
     if (strcmp(argv[1], "--announcer") == 0)

@@ -133,3 +133,25 @@ bool env_file_next(struct env_reader *reader, struct env_entry *ret)
     reader->rest = *end == '\n' ? end + 1 : end;
     return true;
 }
+
+char *env_value_next_word(char **rest)
+{
+    char *word = *rest + strspn(*rest, BLANKS "\n"), *from = word, *to = word;
+    char quote = '\0';
+
+    if (*word == '\0')
+        return NULL;
+    for (; *from != '\0' && (quote != '\0' || !is_one_of(*from, BLANKS "\n")); from++) {
+        if (*from == quote)
+            quote = '\0';
+        else if (quote == '\0' && is_one_of(*from, "\"'"))
+            quote = *from;
+        else if (*from != '\\')
+            *to++ = *from;
+        else if (from[1] != '\0')
+            *to++ = *++from;
+    }
+    *rest = *from == '\0' ? from : from + 1;
+    *to = '\0';
+    return word;
+}

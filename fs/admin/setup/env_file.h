@@ -41,4 +41,8 @@ struct env_reader {
 /* Read the next entry. False: the text has ended. */
 bool env_file_next(struct env_reader *reader, struct env_entry *ret);
 
+/* Split the next word off a value, in place, as systemd does for $OPTIONS in a command line: quotes
+ * and backslashes are removed. NULL: there is none. */
+char *env_value_next_word(char **rest);
+
 #endif

@@ -2,6 +2,7 @@
 #include "fs/admin/setup/machine_record.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
+#include "fs/admin/setup/unit_options.h"
 #include "fs/admin/setup/units.h"
 #include "fs/mount/start/path.h"
 #include "fs/web/users.h"
@@ -38,15 +39,11 @@ static void copy_setting(struct vs_json *j, const char *name, const char *conf, 
 /* ---- the options of the mount ---- */
 
 /* A URL or a command may contain a token, so only its option is named. */
-static void option_add(struct vs_json *list, const char *name, const char *value)
+static void option_add(void *list, const char *name, const char *value)
 {
-    const bool is_command =
-        strstr(name, "command") != NULL || (value != NULL && strstr(value, "command=") != NULL);
-    struct vs_json *j;
+    const bool is_command = strcmp(name, "--alert-command") == 0;
+    struct vs_json *j = vs_json_object();
 
-    if (name[0] != '-' || !machine_record_is_plain(name))
-        return;
-    j = vs_json_object();
     vs_json_set_text(j, "name", name);
     if (value != NULL && (is_command || !machine_record_is_plain(value)))
         vs_json_set_bool(j, "omitted", true);
@@ -55,30 +52,30 @@ static void option_add(struct vs_json *list, const char *name, const char *value
     vs_json_add(list, j);
 }
 
-/* `ret_users` gets the value of --web-users, if there is one. */
-static struct vs_json *options_list(const char *conf, char ret_users[USERS_PATH_BYTES])
+struct vs_json *machine_record_options(const struct vs_json *record)
 {
-    char options[UNIT_VALUE_BYTES], *rest = options, *word;
     struct vs_json *list = vs_json_array();
 
-    (void)unit_setting(conf, "OPTIONS", options);
-    for (word = unit_next_word(&rest); word != NULL;) {
-        char *name = word, *value = strncmp(word, "--", 2) == 0 ? strchr(word, '=') : NULL;
-        char joined[] = "-o";
+    for (const struct vs_json *option = vs_json_first(vs_json_get(record, "options"));
+         option != NULL; option = vs_json_next(option)) {
+        const char *name = vs_json_get_text(option, "name");
+        const char *value = vs_json_get_text(option, "value");
+        char words[UNIT_VALUE_BYTES], why[VS_WHY_BYTES];
+        struct vs_json *unusable;
+        bool is_usable;
 
-        word = unit_next_word(&rest);
-        if (value != NULL) {
-            *value++ = '\0';
-        } else if (strncmp(name, "-o", 2) == 0 && name[2] != '\0') {
-            value = name + 2;
-            name = joined;
-        } else if (word != NULL && word[0] != '-') {
-            value = word;
-            word = unit_next_word(&rest);
-        }
-        if (value != NULL && strcmp(name, "--web-users") == 0)
-            snprintf(ret_users, USERS_PATH_BYTES, "%s", value);
-        option_add(list, name, value);
+        if (name == NULL || name[0] != '-' || !machine_record_is_plain(name))
+            continue;
+        if (value == NULL)
+            value = "";
+        is_usable = vs_json_get(option, "omitted") == NULL && machine_record_is_plain(value) &&
+                    snprintf(words, sizeof(words), "%s %s", name, value) < (int)sizeof(words);
+        if (is_usable && unit_options_each(words, why, option_add, list) == 0)
+            continue;
+        unusable = vs_json_object();
+        vs_json_set_text(unusable, "name", name);
+        vs_json_set_bool(unusable, "omitted", true);
+        vs_json_add(list, unusable);
     }
     return list;
 }
@@ -154,16 +151,23 @@ static struct vs_json *users_list(const char *path)
 struct vs_json *machine_record_make(const char *data)
 {
     char conf[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES], users[USERS_PATH_BYTES];
-    struct vs_json *j;
+    char why[VS_WHY_BYTES];
+    struct vs_json *j, *options;
 
     machine_config_path(conf, "mount.conf");
     if (!unit_setting(conf, "DATA", value) || !data_path_same(value, data))
         return NULL;
+    options = vs_json_array();
+    if (unit_options_read(value, why, option_add, options) < 0) {
+        vs_json_free(options);
+        return NULL;
+    }
+    if (!unit_has_option("web-users", users, sizeof(users)))
+        users_default_path(users);
     j = vs_json_object();
-    users_default_path(users);
     copy_setting(j, "mountpoint", conf, "MOUNTPOINT");
     copy_setting(j, "setup_added", conf, "SETUP_ADDED");
-    vs_json_set(j, "options", options_list(conf, users));
+    vs_json_set(j, "options", options);
     machine_config_path(conf, "setup.conf");
     copy_setting(j, "user", conf, "USER");
     copy_setting(j, "share", conf, "SHARE");

@@ -12,8 +12,13 @@
 #define MACHINE_RECORD_XATTR "user.vstack.machine" /* of the root */
 #define MACHINE_RECORD_FILE  "former-machine.json" /* in the data directory */
 
-/* Return the record, or NULL if mount.conf is not about this data directory. */
+/* Return the record, or NULL if mount.conf is not about this data directory, or if the mount would
+ * refuse its options. */
 struct vs_json *machine_record_make(const char *data);
+
+/* Return the options of a record from the disks as the mount's parser reads them: one element for
+ * each, also from a list after -o. What it refuses is "omitted". The caller frees the array. */
+struct vs_json *machine_record_options(const struct vs_json *record);
 
 /* Return whether nobody has given mount.conf an option, or has run setup. */
 bool machine_is_unconfigured(void);

@@ -10,6 +10,7 @@
 #include "fs/admin/setup/apply.h"
 #include "fs/admin/setup/directory.h"
 #include "fs/admin/setup/setup_impl.h"
+#include "fs/admin/setup/unit_options.h"
 #include "fs/mount/start/store.h"
 #include "meta/replica/replica.h"
 #include "node/s3/place.h"
@@ -235,7 +236,7 @@ static int check_repetition(struct setup *s)
     if (!s->local.is_founder)
         return setup_fail(s, -EEXIST, "this machine has already joined a cluster, as %s",
                           s->local.name);
-    if (s->request->encrypt && !unit_setting_has(s->mount_conf, "OPTIONS", "--encrypt"))
+    if (s->request->encrypt && !unit_has_option("encrypt", NULL, 0))
         return setup_fail(s, -EINVAL, "--encrypt applies only when the library is created");
     return setup_check_disks(s);
 }

@@ -6,6 +6,7 @@
 #include "common/crypt/key_source.h"
 #include "fs/admin/setup/directory.h"
 #include "fs/admin/setup/setup_impl.h"
+#include "fs/admin/setup/unit_options.h"
 #include "meta/client/root_attr.h"
 #include <stdio.h>
 #include <string.h>
@@ -35,40 +36,37 @@ static int absolute(struct setup *s, const char *path, bool resolve, char ret[CL
     return 0;
 }
 
-/* If `word` is this option, return its value, which may be the next word. */
-static const char *option_value(const char *word, const char *option, char **rest)
+static void take_option(void *arg, const char *name, const char *value)
 {
-    size_t len = strlen(option);
+    struct setup *s = arg;
+    const size_t len = strlen(s->kept_options);
+    const bool is_replaced = strcmp(name, "--existing") == 0 || strcmp(name, "--disk") == 0 ||
+                             strcmp(name, "--cluster") == 0;
 
-    if (strncmp(word, option, len) != 0 || (word[len] != '=' && word[len] != '\0'))
-        return NULL;
-    return word[len] == '=' ? word + len + 1 : strtok_r(NULL, " \t\r\n", rest);
+    if (strcmp(name, "--key-file") == 0)
+        snprintf(s->key_file, sizeof(s->key_file), "%s", value);
+    else if (strcmp(name, "--encrypt") == 0)
+        s->encrypt = s->local.is_member;
+    else if (!is_replaced)
+        snprintf(s->kept_options + len, sizeof(s->kept_options) - len, " %s%s%s", name,
+                 value != NULL ? " " : "", value != NULL ? value : "");
 }
 
 static int read_options(struct setup *s)
 {
-    char options[UNIT_VALUE_BYTES], *rest = NULL;
-    size_t len = 0;
+    char options[UNIT_VALUE_BYTES];
+    bool is_quoted;
 
     (void)unit_setting(s->mount_conf, "OPTIONS", options);
-    if (strpbrk(options, "\"'\\$`") != NULL || strlen(options) + 2 > sizeof(s->kept_options))
+    is_quoted = strpbrk(options, "\"'\\$`") != NULL;
+    s->kept_options[0] = '\0';
+    if (unit_options_read(options, s->why, take_option, s) < 0)
+        return -EINVAL;
+    if (is_quoted || strlen(s->kept_options) + 1 == sizeof(s->kept_options))
         return setup_fail(s, -EINVAL,
                           "OPTIONS in %s is quoted, or too long to be rewritten; remove "
                           "those options, and add them again afterwards",
                           s->mount_conf);
-    for (char *word = strtok_r(options, " \t\r\n", &rest); word != NULL;
-         word = strtok_r(NULL, " \t\r\n", &rest)) {
-        const char *key_file = option_value(word, "--key-file", &rest);
-
-        if (key_file != NULL)
-            snprintf(s->key_file, sizeof(s->key_file), "%s", key_file);
-        else if (strcmp(word, "--encrypt") == 0)
-            s->encrypt = s->local.is_member;
-        else if (strcmp(word, "--existing") != 0 && option_value(word, "--disk", &rest) == NULL &&
-                 option_value(word, "--cluster", &rest) == NULL)
-            len +=
-                (size_t)snprintf(s->kept_options + len, sizeof(s->kept_options) - len, " %s", word);
-    }
     return 0;
 }
 
@@ -140,8 +138,9 @@ int setup_read_mount(struct setup *s)
 
 const char *setup_mount_key(struct setup *s)
 {
-    return unit_mounts_cluster() && read_options(s) == 0 && s->key_file[0] != '\0' ? s->key_file
-                                                                                   : NULL;
+    if (unit_mounts_cluster() && unit_has_option("key-file", s->key_file, sizeof(s->key_file)))
+        return s->key_file;
+    return NULL;
 }
 
 static int check_key_file(struct setup *s, const struct vs_buf *slots_text)

@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/os/text_file.h"
 #include "fs/admin/setup/program.h"
+#include "fs/admin/setup/unit_options.h"
 #include "fs/mount/start/path.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -41,13 +42,6 @@ bool unit_setting(const char *conf, const char *key, char ret[UNIT_VALUE_BYTES])
         is_set = true;
     }
     return is_set;
-}
-
-bool unit_setting_has(const char *conf, const char *key, const char *text)
-{
-    char value[UNIT_VALUE_BYTES];
-
-    return unit_setting(conf, key, value) && strstr(value, text) != NULL;
 }
 
 static void print_setting(FILE *f, const char *key, const char *value)
@@ -197,10 +191,10 @@ bool unit_was_started(const char *unit, const char *data)
 
 bool unit_mounts_cluster(void)
 {
-    char conf[MACHINE_PATH_BYTES], cluster[MACHINE_PATH_BYTES];
+    char given[MACHINE_PATH_BYTES], cluster[MACHINE_PATH_BYTES];
 
-    return unit_setting_has(machine_config_path(conf, "mount.conf"), "OPTIONS",
-                            machine_config_path(cluster, "cluster.json"));
+    return unit_has_option("cluster", given, sizeof(given)) &&
+           strcmp(given, machine_config_path(cluster, "cluster.json")) == 0;
 }
 
 int unit_check_mounted(const char *path, char why[VS_WHY_BYTES])
@@ -295,19 +289,4 @@ int unit_expose(const char *unit, const char *path, char why[VS_WHY_BYTES])
     (void)data_path_make(file); /* Saving reports an error. */
     *slash = '/';
     return machine_save_text(file, text, 0644, why);
-}
-
-char *unit_next_word(char **rest)
-{
-    char *word = *rest + strspn(*rest, " \t\r\n");
-    const char *ends = " \t\r\n";
-
-    if (*word == '\0')
-        return NULL;
-    if (*word == '"' || *word == '\'')
-        ends = *word++ == '"' ? "\"" : "'";
-    *rest = word + strcspn(word, ends);
-    if (**rest != '\0')
-        *(*rest)++ = '\0';
-    return word;
 }

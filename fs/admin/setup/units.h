@@ -19,10 +19,6 @@
 
 /* Read a value, without its quotes. False: the file or the key is missing, and `ret` is "". */
 bool unit_setting(const char *conf, const char *key, char ret[UNIT_VALUE_BYTES]);
-/* Return whether the value of `key` contains `text`. */
-bool unit_setting_has(const char *conf, const char *key, const char *text);
-/* Split the next word off, with quotes as systemd reads them in $OPTIONS. NULL: there is none. */
-char *unit_next_word(char **rest);
 /* Set values. `pairs` is key, value, key, value, ..., NULL. */
 int unit_set(const char *conf, const char *const pairs[], char why[VS_WHY_BYTES]);
 

@@ -3,12 +3,12 @@
  *
  * The options name no disks, because the library records them. With --existing, the unit can never
  * create a library on the system disk. */
+#include "fs/admin/setup/unit_options.h"
 #include "fs/admin/standalone/impl.h"
 #include <stdio.h>
 #include <string.h>
 
-#define ADDED_KEY  "SETUP_ADDED"
-#define SEPARATORS " \t\r\n,=\"'" /* An option may also be written as -o NAME=VALUE,... */
+#define ADDED_KEY "SETUP_ADDED"
 
 struct settings {
     char options[2 * UNIT_VALUE_BYTES], added[2 * UNIT_VALUE_BYTES];
@@ -29,21 +29,10 @@ static void added_read(const struct standalone *s, char ret[UNIT_VALUE_BYTES])
 
 bool mount_option_find(const struct standalone *s, const char *name, char *ret_value)
 {
-    char options[UNIT_VALUE_BYTES], *rest = options;
-    const char *word;
+    char options[UNIT_VALUE_BYTES];
 
     options_read(s, options);
-    while ((word = strtok_r(NULL, SEPARATORS, &rest)) != NULL) {
-        if (strncmp(word, "--", 2) == 0 || strncmp(word, "-o", 2) == 0)
-            word += 2;
-        if (strcmp(word, name) != 0)
-            continue;
-        word = strtok_r(NULL, SEPARATORS, &rest);
-        if (ret_value != NULL)
-            snprintf(ret_value, DISK_PATH_BYTES, "%s", word != NULL ? word : "");
-        return true;
-    }
-    return false;
+    return unit_options_find(options, name, ret_value, DISK_PATH_BYTES);
 }
 
 bool mount_option_was_added(const struct standalone *s, const char *name)

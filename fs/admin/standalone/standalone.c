@@ -4,6 +4,7 @@
 #include "common/os/mount_table.h"
 #include "fs/admin/disks/prepare.h"
 #include "fs/admin/setup/settings_check.h"
+#include "fs/admin/setup/unit_options.h"
 #include "fs/admin/standalone/impl.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
@@ -62,12 +63,22 @@ static int check_mountpoint(struct standalone *s)
     return 0;
 }
 
+static void ignore_option(void *arg, const char *name, const char *value)
+{
+    (void)arg;
+    (void)name;
+    (void)value;
+}
+
 static int check_settings(struct standalone *s)
 {
     static const char *const creating_options[] = { "disk", "encrypt", "key-file" };
+    char options[UNIT_VALUE_BYTES];
 
     if (settings_check_main(s->mount_conf) != 0)
         return standalone_fail(s, "correct these mistakes first; nothing was changed");
+    if (unit_options_read(options, s->why, ignore_option, NULL) < 0)
+        return -EINVAL;
     if (mount_option_find(s, "cluster", NULL) || standalone_data_has(s, "cluster.json"))
         return standalone_fail(s, "this machine belongs to a cluster; see docs/DEPLOYMENT.md");
     if (s->has_library || unit_was_started(MOUNT_UNIT, s->data))

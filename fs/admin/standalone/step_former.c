@@ -82,31 +82,31 @@ static bool is_chosen_again(const struct vs_json *option)
 
 static bool is_usable(const struct vs_json *option)
 {
-    const char *name = text_of(option, "name"), *value = text_of(option, "value");
+    const char *value = text_of(option, "value");
     char users[MACHINE_PATH_BYTES], page[MACHINE_PATH_BYTES];
     const bool is_made_by_setup = strcmp(value, machine_config_path(users, "web-users")) == 0 ||
                                   strcmp(value, machine_config_path(page, "page")) == 0;
 
-    if (name[0] != '-' || vs_json_get(option, "omitted") != NULL)
-        return false;
-    if (!machine_record_is_plain(name) || !machine_record_is_plain(value))
-        return false;
-    if (strstr(name, "command") != NULL || strstr(value, "command=") != NULL)
+    if (vs_json_get(option, "omitted") != NULL)
         return false;
     return value[0] != '/' || is_made_by_setup || access(value, F_OK) == 0;
 }
 
-/* Without its certificate or its users, the page would be less protected than before. */
+static bool is_web_option(const struct vs_json *option)
+{
+    return strncmp(text_of(option, "name"), "--web", strlen("--web")) == 0;
+}
+
+/* Without its certificate or its users, the page would be less protected than before. An omitted
+ * list after -o may have named them. */
 static bool is_restored(const struct standalone *s, const struct vs_json *option)
 {
-    const char *prefix = "--web";
-
     if (is_chosen_again(option) || !is_usable(option))
         return false;
-    if (strncmp(text_of(option, "name"), prefix, strlen(prefix)) != 0)
+    if (!is_web_option(option))
         return true;
     FOR_EACH (other, s, "options")
-        if (strncmp(text_of(other, "name"), prefix, strlen(prefix)) == 0 && !is_usable(other))
+        if ((is_web_option(other) || is_option(other, "-o")) && !is_usable(other))
             return false;
     return true;
 }
@@ -181,6 +181,7 @@ void former_load(struct standalone *s)
         return;
     if (vs_json_parse(text, len, &s->former) < 0)
         return;
+    vs_json_set(s->former, "options", machine_record_options(s->former));
     (void)unit_setting(s->mount_conf, "OPTIONS", options);
     if (options[0] == '\0')
         options_adopt(s);

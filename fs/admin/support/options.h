@@ -1,5 +1,5 @@
 /* options: the options of all commands of vstackfs, and the struct that they are parsed into. The
- * options of a mount are in fs/mount/daemon/mount_options.c. */
+ * options of a mount are in fs/mount/options/option_table.c. */
 #ifndef VS_FS_ADMIN_SUPPORT_OPTIONS_H
 #define VS_FS_ADMIN_SUPPORT_OPTIONS_H
 

@@ -63,7 +63,9 @@ mv /srv/a/b/* /srv/
 recover_refused 'choose one with --library' --yes --key-file key
 recover_refused 'belongs to another library' --yes --key-file key --data /var/lib/third --library "${library:0:8}"
 
-printf 'DATA=%s\nMOUNTPOINT=%s\nOPTIONS=--key-file %s\n' "$DATA" "$MNT" "$WORK/key" >etc/mount.conf
+printf 'DATA=%s\nMOUNTPOINT=%s\nOPTIONS=-o noatime,key-fiel=%s\n' "$DATA" "$MNT" "$WORK/key" >etc/mount.conf
+recover_refused 'correct OPTIONS in .*mount.conf' --yes --key-file key --library "${library:0:8}"
+sed -i s/key-fiel/key-file/ etc/mount.conf
 on_terminal y "$VSTACKFS" recover --library "${library:0:8}" >screen
 equal "questions" "$(grep -c 'Continue?' screen)" 1
 finds 'systemctl enable --now vstackfs' <screen

@@ -15,7 +15,7 @@ DATA=$A/data MNT=$A/mnt
 mkdir "$MNT"
 vs_mount --encrypt --key-file "$WORK/key" --disk "$A/disk1" --disk "$A/disk2"
 cp "$WORK/video" "$MNT/video"
-sed -i "s|^OPTIONS=.*|OPTIONS=--disk $A/disk1 -o taken=replace --disk=$A/disk2|" "$A/etc/mount.conf"
+sed -i "s|^OPTIONS=.*|OPTIONS=--disk $A/disk1 -o taken=replace,disk=$A/disk2,noatime|" "$A/etc/mount.conf"
 
 # ---- a refusal leaves the library as it is ----
 dp_refused "unmount it first" convert --key-file "$WORK/key"
@@ -64,7 +64,8 @@ dp_power_on alpha
 # ---- one machine ----
 convert --key-file "$WORK/key" | finds "1 machine, 2 disks and 1 metadata replica"
 same "$WORK/video" "$MNT/video"
-finds -- "-o taken=replace" <"$A/etc/mount.conf"
+finds -- "--taken replace -o noatime" <"$A/etc/mount.conf"
+refute finds "disk[12]" <"$A/etc/mount.conf"
 vs_refused "directory of a cluster" --key-file "$WORK/key" --data "$DATA" "$CASE_DIR/mnt"
 
 # ---- three machines ----

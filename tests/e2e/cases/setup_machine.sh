@@ -105,7 +105,7 @@ for mirror in /mnt/mirror{,2}; do nas cmp /case/video "$mirror/Trip/video"; done
 equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
 
 echo "== a new system disk gets the library back with its settings, and no second one"
-nas sed -i "s|^OPTIONS=\"\?|&--write-buffer 77M --alert-command /root/token-4711 |" /etc/vstack/mount.conf
+nas sed -i "s|^OPTIONS=\"\?|&-o write-buffer=77M,key-file=/root/lost,alert-command=/root/token-4711 |" /etc/vstack/mount.conf
 echo 'secret of ben' | nas vstackfs web-user add ben --role upload
 nas sh -c 'printf "SOURCE=/mnt/videos/Trip\nDEST=/srv/disk3\n" >/etc/vstack/mirror-trip.conf
     mkdir /etc/systemd/system/vstack-mirror@trip.timer.d
@@ -135,6 +135,7 @@ refute nas grep -r barley /etc/vstack
 exits 1 unlock 'open sesame'
 says 'option --alert-command is not restored'
 nas grep -- '--write-buffer 77M' /etc/vstack/mount.conf
+refute nas grep /root/lost /etc/vstack/mount.conf
 nas vstackfs web-user list | finds 'upload *ben'
 nas systemctl show -P TimersCalendar vstack-mirror@trip.timer | finds '2099.*04:30'
 nas systemctl is-enabled vstack-mirror@trip.timer

@@ -1,7 +1,7 @@
 /* mount_flags: the table of mount(8)'s options. The names are those of mount(8),
  * "FILESYSTEM-INDEPENDENT MOUNT OPTIONS", and comment=, which older versions knew. Failure: the
  * caller reports an unknown name. */
-#include "fs/mount/daemon/mount_flags.h"
+#include "fs/mount/options/mount_flags.h"
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>

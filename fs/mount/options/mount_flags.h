@@ -6,8 +6,8 @@
  * what a kernel of today ignores (mand, iversion, silent).
  *
  * Pure functions. Threads: any. */
-#ifndef VS_FS_MOUNT_DAEMON_MOUNT_FLAGS_H
-#define VS_FS_MOUNT_DAEMON_MOUNT_FLAGS_H
+#ifndef VS_FS_MOUNT_OPTIONS_MOUNT_FLAGS_H
+#define VS_FS_MOUNT_OPTIONS_MOUNT_FLAGS_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 /* Options of mount(8) as flags of mount(2), whose values these are. */
-#include "fs/mount/daemon/mount_flags.h"
+#include "fs/mount/options/mount_flags.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
