@@ -69,6 +69,12 @@ has_library() {
 
 # A mistake in the settings is reported at each start, but only keeps a new library from being created.
 check_settings() {
+    case $unit in
+    vstack-node@* | vstack-meta@*)
+        name=${unit#vstack-} id=${unit#*@}
+        PATH="@BIN@:$PATH" vstackfs --check-settings "${settings%/*}/${name%%@*}-${id%.service}.conf" || :
+        ;;
+    esac
     [ "$unit" = vstackfs.service ] || return 0
     PATH="@BIN@:$PATH" vstackfs --check-settings "$settings" || has_library || {
         printf '%s\n' "no library was created; correct the mistakes in $settings, which \`vstackfs doctor\` lists" >&2

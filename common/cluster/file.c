@@ -6,6 +6,7 @@
 #include "common/cluster/ca.h"
 #include "common/http/identity.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -59,18 +60,13 @@ static int check_expiry(const char *dir, char *why)
 
 int cluster_file_read(const char *path, struct cluster_json *ret, char why[VS_WHY_BYTES])
 {
-    VS_AUTO_FREE char *text = NULL;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
     char what[VS_WHY_BYTES];
-    size_t len = 0;
-    int r = text_file_load(path, CLUSTER_JSON_BYTES_MAX, &text, &len);
+    int r = edited_file_load(&f, path, CLUSTER_JSON_BYTES_MAX, why);
 
-    if (r < 0) {
-        vs_why_printf(why, "%.300s: %s", path,
-                      r == -EMSGSIZE ? "larger than 1 MiB, too large for a cluster.json"
-                                     : vs_err_text(r));
+    if (r < 0)
         return r;
-    }
-    r = cluster_json_parse(ret, text, len, what);
+    r = cluster_json_parse(ret, f.rest, strlen(f.rest), what);
     if (r < 0)
         vs_why_printf(why, "%.200s: %.280s", path, what);
     return r;

@@ -295,10 +295,8 @@ int cluster_json_parse(struct cluster_json *ret, const char *text, size_t len,
 {
     VS_AUTO_FREE struct cluster_json *c = calloc(1, sizeof(*c));
     char what[VS_WHY_BYTES] = "out of memory";
-    /* Editors on Windows put a byte order mark before the text; it is skipped. */
-    size_t skip = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
     struct vs_json *j = NULL;
-    int r = c != NULL ? vs_json_parse_why(text + skip, len - skip, &j, what) : -ENOMEM;
+    int r = c != NULL ? vs_json_parse_why(text, len, &j, what) : -ENOMEM;
 
     if (r < 0) {
         refuse(why, "%s", what);

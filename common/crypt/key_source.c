@@ -3,6 +3,8 @@
 #include "common/base/err.h"
 #include "common/os/secret_input.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
+#include "common/text/normal_form.h"
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,12 +12,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define UTF8_BOM  "\xef\xbb\xbf"
-#define BOM_BYTES (sizeof(UTF8_BOM) - 1)
+#define SPELLINGS_PER_FORM 4 /* with and without a carriage return and a byte order mark */
+_Static_assert(KEY_SPELLINGS == SPELLINGS_PER_FORM * NORMAL_FORM_COUNT, "one for each");
 
 static const char *hint_of(const char *bytes, size_t len)
 {
-    if (len >= 2 && (memcmp(bytes, "\xff\xfe", 2) == 0 || memcmp(bytes, "\xfe\xff", 2) == 0))
+    if (edited_file_has_utf16_bom(bytes, len))
         return "; the key file begins with the byte order mark of UTF-16: save it as UTF-8";
     if (memmem(bytes, len, "\r\n", 2) != NULL)
         return "; the key file has several lines with CRLF line ends: check that no editor has "
@@ -32,29 +34,45 @@ static const char *hint_of(const char *bytes, size_t len)
     return "";
 }
 
-static int make_spellings(struct key_source *s, const char *bytes, size_t len)
+static int spell_form(struct key_secret ret[SPELLINGS_PER_FORM], const char *bytes, size_t len)
 {
-    char *text;
+    char *text = malloc(UTF8_BOM_BYTES + len + 1);
 
-    if (len >= BOM_BYTES && memcmp(bytes, UTF8_BOM, BOM_BYTES) == 0) {
-        bytes += BOM_BYTES;
-        len -= BOM_BYTES;
-    }
-    if (len > 0 && bytes[len - 1] == '\r')
-        len--;
-    text = malloc(BOM_BYTES + len + 1);
     if (text == NULL)
         return -ENOMEM;
-    memcpy(text, UTF8_BOM, BOM_BYTES);
-    memcpy(text + BOM_BYTES, bytes, len);
-    text[BOM_BYTES + len] = '\r';
-    key_secret_make(&s->spellings[0], text + BOM_BYTES, len);
-    key_secret_make(&s->spellings[1], text + BOM_BYTES, len + 1);
-    key_secret_make(&s->spellings[2], text, BOM_BYTES + len);
-    key_secret_make(&s->spellings[3], text, BOM_BYTES + len + 1);
-    explicit_bzero(text, BOM_BYTES + len + 1);
+    memcpy(text, UTF8_BOM, UTF8_BOM_BYTES);
+    memcpy(text + UTF8_BOM_BYTES, bytes, len);
+    text[UTF8_BOM_BYTES + len] = '\r';
+    key_secret_make(&ret[0], text + UTF8_BOM_BYTES, len);
+    key_secret_make(&ret[1], text + UTF8_BOM_BYTES, len + 1);
+    key_secret_make(&ret[2], text, UTF8_BOM_BYTES + len);
+    key_secret_make(&ret[3], text, UTF8_BOM_BYTES + len + 1);
+    explicit_bzero(text, UTF8_BOM_BYTES + len + 1);
     free(text);
     return 0;
+}
+
+/* A key may be any bytes, so it is not split into lines like other files that people edit. */
+static int make_spellings(struct key_source *s, const char *bytes, size_t len)
+{
+    const size_t bom_bytes = edited_file_bom_bytes(bytes, len);
+    int r = 0;
+
+    bytes += bom_bytes;
+    len -= bom_bytes;
+    if (len > 0 && bytes[len - 1] == '\r')
+        len--;
+    for (size_t form = 0; r == 0 && form < NORMAL_FORM_COUNT; form++) {
+        size_t text_len;
+        char *text = normal_form_copy(bytes, len, (enum normal_form)form, &text_len);
+
+        if (text == NULL)
+            return -ENOMEM;
+        r = spell_form(&s->spellings[form * SPELLINGS_PER_FORM], text, text_len);
+        explicit_bzero(text, text_len);
+        free(text);
+    }
+    return r;
 }
 
 static int take(struct key_source *s, const char *bytes, size_t len, bool is_new, char *why)
@@ -179,13 +197,24 @@ int key_source_read(struct key_source *s, bool is_new, char why[VS_WHY_BYTES])
                       "the library is encrypted, and no key was given; give --key-file FILE");
 }
 
+/* Each attempt takes a run of scrypt for each slot. */
+static bool is_new_spelling(const struct key_source *s, unsigned index)
+{
+    const char *text = s->spellings[index].text;
+
+    for (unsigned i = 0; i < index; i++)
+        if (strcmp(s->spellings[i].text, text) == 0)
+            return false;
+    return text[0] != '\0' && strcmp(text, s->secret.text) != 0;
+}
+
 int key_source_open(const struct key_source *s, const struct key_slots *slots,
                     struct crypt_key *ret)
 {
     int r = key_slots_open(slots, &s->secret, ret);
 
     for (unsigned i = 0; r == -EACCES && i < KEY_SPELLINGS; i++)
-        if (s->spellings[i].text[0] != '\0' && strcmp(s->spellings[i].text, s->secret.text) != 0)
+        if (is_new_spelling(s, i))
             r = key_slots_open(slots, &s->spellings[i], ret);
     return r;
 }

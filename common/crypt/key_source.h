@@ -3,9 +3,9 @@
  * Happy path: the file that was named (`-`: the first line of standard input; any descriptor as
  * /dev/fd/N), or else the credential KEY_CREDENTIAL that systemd has passed on, or else the
  * terminal. A newline at the end of a file does not count, so that a passphrase means the same in
- * each of them. A Windows editor may add a carriage return and a UTF-8 byte order mark: a new slot
- * has the bytes as they are, and key_source_open() also tries them with and without both. Failure:
- * `why` is a sentence.
+ * each of them. A Windows editor may add a carriage return and a UTF-8 byte order mark, and an
+ * accent may be composed (NFC) or decomposed (NFD): a new slot has the bytes as they are, and
+ * key_source_open() also tries these other spellings. Failure: `why` is a sentence.
  *
  * Threads: one. It waits for people. */
 #ifndef VS_COMMON_CRYPT_KEY_SOURCE_H
@@ -18,14 +18,14 @@
 #define KEY_CREDENTIAL     "vstack.key"
 #define KEY_FILE_BYTES_MAX 65536
 #define KEY_BYTES_MIN      8 /* of a new secret */
-#define KEY_SPELLINGS      4
+#define KEY_SPELLINGS      12
 
 struct key_source {
     const char *file; /* NULL: credential or terminal */
     bool may_ask;     /* whether somebody is at the terminal */
     bool is_read;     /* whether `secret` is there already */
     struct key_secret secret;
-    struct key_secret spellings[KEY_SPELLINGS]; /* with and without CR and byte order mark */
+    struct key_secret spellings[KEY_SPELLINGS]; /* unused ones are empty */
     const char *hint;
 };
 

@@ -8,7 +8,9 @@
 #include "common/base/rand.h"
 #include "common/os/conf.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "common/text/name_fold.h"
+#include "common/text/normal_form.h"
 #include "fs/confine/own_files.h"
 #include "fs/confine/unix_user.h"
 
@@ -100,15 +102,16 @@ static bool name_is_valid(const char *name)
     return len > 0 && len < USER_NAME_BYTES;
 }
 
-/* Cut a line into words, in place. Returns their number; more than WORDS are WORDS + 1. */
+/* Cut a line into words, in place. Returns their number; more than WORDS are WORDS + 1. The second
+ * word is a name, which may look like a comment. */
 static unsigned words_of(char *line, char *words[WORDS])
 {
     unsigned count = 0;
     char *rest = line, *word;
 
-    while ((word = strsep(&rest, " ")) != NULL) {
-        if (word[0] == '\0')
-            continue;
+    while ((word = strtok_r(NULL, EDITED_FILE_BLANKS, &rest)) != NULL) {
+        if (count >= 2 && edited_file_is_comment(word))
+            break;
         if (count == WORDS)
             return WORDS + 1;
         words[count++] = word;
@@ -146,19 +149,12 @@ static int add(struct users *u, const struct user *user)
     return 0;
 }
 
-static int line_take(struct users *u, const char *from, size_t len, bool *has_key)
+static int line_take(struct users *u, char *line, bool *has_key)
 {
-    char line[LINE_BYTES], *words[WORDS];
+    char *words[WORDS];
+    const unsigned count = words_of(line, words);
     struct user user;
-    unsigned count;
 
-    if (len >= sizeof(line))
-        return -EINVAL;
-    memcpy(line, from, len);
-    line[len] = '\0';
-    count = words_of(line, words);
-    if (count == 0)
-        return 0;
     if (count == 2 && strcmp(words[0], "links") == 0 && !*has_key) {
         *has_key = true;
         return hex_is(words[1], u->link_key, SECRET_BYTES) ? 0 : -EINVAL;
@@ -177,21 +173,25 @@ static int line_take(struct users *u, const char *from, size_t len, bool *has_ke
     return add(u, &user);
 }
 
-int users_parse(const char *text, struct users *ret, char why[VS_WHY_BYTES])
+int users_parse(struct edited_file *f, struct users *ret, char why[VS_WHY_BYTES])
 {
     bool has_key = false;
-    int r = 0;
+    char *line;
 
     *ret = (struct users){ .count = 0 };
-    for (unsigned number = 1; r == 0 && *text != '\0'; number++) {
-        size_t len = strcspn(text, "\n");
+    while ((line = edited_file_next_entry(f)) != NULL) {
+        const int r = line_take(ret, line, &has_key);
 
-        r = line_take(ret, text, len, &has_key);
+        if (r == -EINVAL)
+            return edited_file_mistake(f, why, "not a valid user entry; correct or remove it");
         if (r < 0)
-            return vs_explain(r, why, "line %u is not a valid user entry", number);
-        text += len + (text[len] == '\n');
+            return vs_explain(r, why, "%.300s:%u: %s", f->name, f->line, vs_err_text(r));
     }
-    return has_key ? 0 : vs_explain(-EINVAL, why, "the line \"links KEY\" is missing");
+    if (!has_key)
+        return vs_explain(
+            -EINVAL, why,
+            "%.300s: the line \"links KEY\" is missing; restore it, or remove the file", f->name);
+    return 0;
 }
 
 /* Returns text on the heap; NULL when out of memory. */
@@ -223,10 +223,8 @@ static char *print(const struct users *u)
 
 int users_load(const char *path, struct users *ret, char why[VS_WHY_BYTES])
 {
-    VS_AUTO_FREE char *text = NULL;
-    char fault[VS_WHY_BYTES];
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
     struct stat st;
-    size_t len;
     int r;
 
     *ret = (struct users){ .count = 0 };
@@ -238,13 +236,8 @@ int users_load(const char *path, struct users *ret, char why[VS_WHY_BYTES])
                           "%.200s may be read by others, so nobody can sign in; run: chmod 600 "
                           "%.200s",
                           path, path);
-    r = text_file_load(path, FILE_BYTES_MAX, &text, &len);
-    if (r < 0)
-        return vs_explain(r, why, "%.300s: %s", path, vs_err_text(r));
-    r = users_parse(text, ret, fault);
-    if (r < 0)
-        return vs_explain(r, why, "%.300s: %.100s; correct it, or remove the file", path, fault);
-    return 0;
+    r = edited_file_load(&f, path, FILE_BYTES_MAX, why);
+    return r < 0 ? r : users_parse(&f, ret, why);
 }
 
 void users_close(struct users *u)
@@ -433,13 +426,33 @@ int users_remove(struct users *u, const char *name, char why[VS_WHY_BYTES])
     return 0;
 }
 
+static bool hash_matches(const struct user *user, const char *password)
+{
+    uint8_t hash[SECRET_BYTES];
+
+    return secret_hash(password, user->salt, &user->cost, hash) == 0 &&
+           secret_is_same(hash, user->hash, sizeof(hash));
+}
+
 bool user_has_password(const struct user *user, const char *password)
 {
     static const struct user nobody = { .cost = NEW_COST };
     const struct user *who = user != NULL ? user : &nobody;
-    uint8_t hash[SECRET_BYTES];
+    const size_t len = strlen(password);
+    bool matches = false;
 
-    return strlen(password) <= PASSWORD_BYTES_MAX &&
-           secret_hash(password, who->salt, &who->cost, hash) == 0 &&
-           secret_is_same(hash, who->hash, sizeof(hash)) && user != NULL;
+    if (len > PASSWORD_BYTES_MAX)
+        return false;
+    for (enum normal_form form = 0; !matches && form < NORMAL_FORM_COUNT; form++) {
+        size_t text_len;
+        char *text = normal_form_copy(password, len, form, &text_len);
+
+        if (text == NULL)
+            return false;
+        if (form == NORMAL_FORM_AS_GIVEN || strcmp(text, password) != 0)
+            matches = hash_matches(who, text);
+        explicit_bzero(text, text_len);
+        free(text);
+    }
+    return matches && user != NULL;
 }

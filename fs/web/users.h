@@ -51,8 +51,9 @@ enum user_role user_role_parse(const char *word);
  * (below the prefix of a private installation), else ~/.config/vstack/web-users. */
 void users_default_path(char ret[USERS_PATH_BYTES]);
 
-/* Read the text of a file. -EINVAL: `why` names the line. Close `ret` in every case. */
-int users_parse(const char *text, struct users *ret, char why[VS_WHY_BYTES]);
+/* Read the entries of a file. -EINVAL: `why` names the line. Close `ret` in every case. */
+struct edited_file;
+int users_parse(struct edited_file *f, struct users *ret, char why[VS_WHY_BYTES]);
 
 /* Load the file. -ENOENT: there is none, so nobody may sign in; -EACCES: others may read it. Close
  * `ret` in every case. */

@@ -36,6 +36,7 @@ import stat
 import struct
 import sys
 import time
+import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple, TypeVar
@@ -298,7 +299,10 @@ def unlock(slots_text: bytes, secret: bytes) -> bytes:
     require_format(slots["format"], 1, "the list of keys")
     mark = b"\xef\xbb\xbf"
     bare = secret.removeprefix(mark).removesuffix(b"\r")
-    spellings = dict.fromkeys((secret, bare, bare + b"\r", mark + bare, mark + bare + b"\r"))
+    forms = [bare]
+    with contextlib.suppress(UnicodeDecodeError):
+        forms += [unicodedata.normalize("NFC", bare.decode()).encode(), unicodedata.normalize("NFD", bare.decode()).encode()]
+    spellings = dict.fromkeys([secret] + [start + form + end for form in forms for start in (b"", mark) for end in (b"", b"\r")])
     for spelling, slot in itertools.product(spellings, slots["slots"]):
         wrapping = hashlib.scrypt(hashlib.sha256(spelling).hexdigest().encode(), salt=bytes.fromhex(slot["salt"]),
                                   n=1 << slot["log_n"], r=slot["r"], p=slot["p"], maxmem=300 << 20, dklen=32)

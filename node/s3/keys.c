@@ -3,118 +3,78 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #define KEYS_FILE_BYTES_MAX 65536
-#define UTF8_BOM            "\xef\xbb\xbf"
 #define USUAL_PROFILE       "default"
 
 /* ---- the text of a file ---- */
 
-static bool is_blank(char c)
+static int take_entry(struct edited_file *f, char *entry, struct s3_keys *k, char *why)
 {
-    return c == ' ' || c == '\t' || c == '\r';
-}
+    const struct {
+        const char *name;
+        char *to;
+        size_t bytes;
+    } fields[] = { { "aws_access_key_id", k->key, sizeof(k->key) },
+                   { "aws_secret_access_key", k->secret, sizeof(k->secret) },
+                   { "aws_session_token", k->token, sizeof(k->token) } };
+    const char *name = edited_file_value(strsep(&entry, "="));
 
-/* Copy what stands between two positions, without the blanks around it. */
-static bool copy_trimmed(const char *from, const char *end, char *to, size_t cap)
-{
-    while (from < end && is_blank(*from))
-        from++;
-    while (end > from && is_blank(end[-1]))
-        end--;
-    if ((size_t)(end - from) >= cap)
-        return false;
-    memcpy(to, from, (size_t)(end - from));
-    to[end - from] = '\0';
-    return true;
-}
+    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+        const char *value;
 
-/* The same for a value, without its quotes or a comment behind it. */
-static bool copy_value(const char *from, const char *end, char *to, size_t cap)
-{
-    const char *start = from, *quote;
-
-    while (start < end && is_blank(*start))
-        start++;
-    quote = start < end && (*start == '"' || *start == '\'')
-                ? memchr(start + 1, *start, (size_t)(end - start - 1))
-                : NULL;
-    if (quote != NULL)
-        return copy_trimmed(start + 1, quote, to, cap);
-    for (const char *c = start; c + 1 < end; c++)
-        if (is_blank(*c) && (c[1] == '#' || c[1] == ';'))
-            end = c;
-    return copy_trimmed(from, end, to, cap);
-}
-
-static bool take_line(struct s3_keys *k, const char *line, const char *end)
-{
-    const char *equals = memchr(line, '=', (size_t)(end - line));
-    char name[32];
-
-    if (equals == NULL || !copy_trimmed(line, equals, name, sizeof(name)))
-        return true;
-    if (strcmp(name, "aws_access_key_id") == 0)
-        return copy_value(equals + 1, end, k->key, sizeof(k->key));
-    if (strcmp(name, "aws_secret_access_key") == 0)
-        return copy_value(equals + 1, end, k->secret, sizeof(k->secret));
-    if (strcmp(name, "aws_session_token") == 0)
-        return copy_value(equals + 1, end, k->token, sizeof(k->token));
-    return true;
-}
-
-bool s3_keys_parse(const char *text, const char *profile, struct s3_keys *k)
-{
-    bool ours = true, fits = true;
-
-    if (strncmp(text, UTF8_BOM, strlen(UTF8_BOM)) == 0)
-        text += strlen(UTF8_BOM);
-    for (const char *line = text, *end; *line != '\0'; line = end + (*end == '\n')) {
-        end = line + strcspn(line, "\n");
-        while (line < end && is_blank(*line))
-            line++;
-        if (*line == '[') {
-            size_t len = strlen(profile);
-
-            ours = strncmp(line + 1, profile, len) == 0 && line[1 + len] == ']';
-        } else if (ours && *line != '#' && *line != ';') {
-            fits = take_line(k, line, end) && fits;
-        }
+        if (strcmp(name, fields[i].name) != 0 || entry == NULL)
+            continue;
+        value = edited_file_value(entry);
+        if (strlen(value) >= fields[i].bytes)
+            return edited_file_mistake(f, why, "the value is too long");
+        memcpy(fields[i].to, value, strlen(value) + 1);
     }
-    return fits && k->key[0] != '\0' && k->secret[0] != '\0';
+    return 0;
+}
+
+int s3_keys_parse(struct edited_file *f, const char *profile, struct s3_keys *k,
+                  char why[VS_WHY_BYTES])
+{
+    const size_t len = strlen(profile);
+    bool is_ours = true;
+    char *entry;
+
+    while ((entry = edited_file_next_entry(f)) != NULL) {
+        if (entry[0] == '[')
+            is_ours = strncmp(entry + 1, profile, len) == 0 && entry[1 + len] == ']';
+        else if (is_ours && take_entry(f, entry, k, why) < 0)
+            return -EINVAL;
+    }
+    if (k->key[0] != '\0' && k->secret[0] != '\0')
+        return 0;
+    return vs_explain(-EINVAL, why,
+                      "%.120s has no aws_access_key_id and aws_secret_access_key for [%.40s]",
+                      f->name, profile);
 }
 
 /* ---- sources ---- */
 
 static int from_file(struct s3_keys *k, const char *path, const char *profile, char *why)
 {
-    VS_AUTO_FREE char *text = NULL;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char reason[VS_WHY_BYTES];
     struct stat st;
-    size_t len = 0;
-    int r = stat(path, &st) < 0 ? -errno : 0;
+    int r;
 
-    if (r == 0 && (st.st_mode & 077) != 0)
+    if (stat(path, &st) == 0 && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why,
                           "%.90s holds keys, and others may read it; run: chmod 600 %.90s", path,
                           path);
-    if (r == 0)
-        r = text_file_load(path, KEYS_FILE_BYTES_MAX, &text, &len);
+    r = edited_file_load(&f, path, KEYS_FILE_BYTES_MAX, reason);
     if (r < 0)
-        return vs_explain(r, why, "the keys in %.150s cannot be read: %s", path, vs_err_text(r));
-    if (strncmp(text, "\xff\xfe", 2) == 0 || strncmp(text, "\xfe\xff", 2) == 0)
-        r = vs_explain(-EINVAL, why,
-                       "%.150s begins with the byte order mark of UTF-16; save it as UTF-8", path);
-    else if (!s3_keys_parse(text, profile, k))
-        r = vs_explain(-EINVAL, why,
-                       "%.120s has no aws_access_key_id and aws_secret_access_key for [%.40s]",
-                       path, profile);
-    explicit_bzero(text, len);
-    return r;
+        return vs_explain(r, why, "the keys cannot be read: %.300s", reason);
+    return s3_keys_parse(&f, profile, k, why);
 }
 
 static const char *env_or(const char *name, const char *usual)

@@ -33,8 +33,10 @@ bool s3_keys_same(const struct s3_keys *a, const struct s3_keys *b);
 /* Overwrite and free the keys and all older ones. NULL is allowed. */
 void s3_keys_free(struct s3_keys *k);
 
-/* Take the keys of a profile from the text of a file. Lines before the first [profile] count for
- * each profile. False: they are not there, or too long. Pure. */
-bool s3_keys_parse(const char *text, const char *profile, struct s3_keys *k);
+/* Take the keys of a profile from a file. Lines before the first [profile] count for each profile.
+ * -EINVAL: they are not there, or too long. */
+struct edited_file;
+int s3_keys_parse(struct edited_file *f, const char *profile, struct s3_keys *k,
+                  char why[VS_WHY_BYTES]);
 
 #endif

@@ -1,6 +1,7 @@
 /* Fuzz target: what an object store answers, and the texts of its address and keys. The first byte
  * chooses the parser; a text is refused, or says the same when it is written and read again. */
 #include "common/base/assert.h"
+#include "common/text/edited_file.h"
 #include "node/s3/impl.h"
 
 #include <string.h>
@@ -61,7 +62,8 @@ static void one_place(const char *text)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static struct s3_keys keys;
-    char text[FUZZ_TEXT_BYTES_MAX], code[S3_CODE_BYTES];
+    char text[FUZZ_TEXT_BYTES_MAX], code[S3_CODE_BYTES], why[VS_WHY_BYTES];
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
     struct s3_identity id;
 
     if (size < 1 || size > sizeof(text))
@@ -85,7 +87,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         (void)s3_identity_from_text(text, &id);
         break;
     case 5:
-        (void)s3_keys_parse(text, "default", &keys);
+        if (edited_file_init(&f, "keys", text, size - 1, why) == 0)
+            (void)s3_keys_parse(&f, "default", &keys, why);
         break;
     default:
         VS_ASSERT(s3_judge(400, text, code) != S3_OK);

@@ -1,6 +1,7 @@
 /* The file of the web page's users, and links to films that come from anywhere; the key slots of an
  * encrypted store, which come from disks. */
 #include "common/crypt/keys.h"
+#include "common/text/edited_file.h"
 #include "fs/web/film_link.h"
 #include "fs/web/users.h"
 #include <stdint.h>
@@ -14,13 +15,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char *text = malloc(size + 1), why[VS_WHY_BYTES];
     int64_t until_s, seconds;
     struct key_slots slots;
-    struct users u;
+    struct users u = { .count = 0 };
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
 
     if (text == NULL)
         return 0;
     memcpy(text, data, size);
     text[size] = '\0';
-    if (users_parse(text, &u, why) == 0)
+    if (edited_file_init(&f, "users", text, size, why) == 0 && users_parse(&f, &u, why) == 0)
         for (size_t i = 0; i < u.count; i++)
             if (u.v[i].role == 0 || users_find(&u, u.v[i].name) != &u.v[i])
                 abort();

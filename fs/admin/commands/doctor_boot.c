@@ -71,9 +71,9 @@ static void report_settings_mistake(void *doctor, const char *mistake, const cha
 
 void doctor_check_settings(struct doctor *d)
 {
-    char conf[MACHINE_PATH_BYTES], steps[STANDALONE_NAMES_BYTES];
+    char steps[STANDALONE_NAMES_BYTES];
 
-    (void)settings_check(machine_config_path(conf, "mount.conf"), report_settings_mistake, d);
+    settings_check_all(report_settings_mistake, d);
     if (standalone_find_differences(steps))
         doctor_found(d, "setup", "sudo vstackfs setup",
                      "these parts of the setup are missing or unfinished: %s", steps);

@@ -10,6 +10,7 @@
 #include "common/os/secret_input.h"
 #include "common/os/service.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/cert_make.h"
@@ -100,13 +101,29 @@ static int remove_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
     return users_remove(u, ((const struct change *)arg)->name, why);
 }
 
+static char *read_piped_password(void)
+{
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char *bytes = NULL, *line = NULL, why[VS_WHY_BYTES] = "there is no password on standard input";
+    size_t size = 0;
+    const ssize_t len = getline(&bytes, &size, stdin);
+
+    if (len > 0 && edited_file_init(&f, "standard input", bytes, (size_t)len, why) == 0)
+        line = edited_file_next_line(&f);
+    if (len > 0)
+        explicit_bzero(bytes, (size_t)len);
+    free(bytes);
+    if (line != NULL)
+        return strdup(line);
+    cli_fail("%s", why);
+    return NULL;
+}
+
 /* Read a password from the terminal, without showing it, twice; or, if standard input is no
  * terminal, from its first line. Returns text on the heap; NULL: the reason is on stderr. */
 static char *read_password(void)
 {
-    char *password = NULL, typed[1024];
-    size_t size = 0;
-    ssize_t len;
+    char *password, typed[1024];
     int r;
 
     if (isatty(STDIN_FILENO)) {
@@ -119,14 +136,7 @@ static char *read_password(void)
             cli_fail("no password was read: %s", vs_err_text(r));
         return password;
     }
-    len = getline(&password, &size, stdin);
-    if (len > 0) {
-        password[strcspn(password, "\r\n")] = '\0';
-        return password;
-    }
-    free(password);
-    cli_fail("there is no password on standard input");
-    return NULL;
+    return read_piped_password();
 }
 
 /* False: it is no role, and the reason is on stderr. */

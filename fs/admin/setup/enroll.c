@@ -10,6 +10,7 @@
 #include "common/http/revoked.h"
 #include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -59,13 +60,14 @@ int enroll_invite(const char *ca_dir, int64_t valid_s, struct invitation *i, cha
 /* ---- the invited machine ---- */
 
 /* Read up to the line that closes the invitation, so that a pasted one needs no end of file. */
-static int read_stdin(char **ret, size_t *ret_len)
+static int read_stdin(struct edited_file *f, char why[VS_WHY_BYTES])
 {
     char *text = calloc(1, INVITATION_BYTES_MAX);
     size_t len = 0;
+    int r;
 
     if (text == NULL)
-        return -ENOMEM;
+        return vs_explain(-ENOMEM, why, "out of memory");
     if (isatty(STDIN_FILENO))
         fputs("Paste the invitation:\n", stderr);
     while (len + 1 < INVITATION_BYTES_MAX &&
@@ -76,25 +78,22 @@ static int read_stdin(char **ret, size_t *ret_len)
         if (is_last)
             break;
     }
-    *ret = text;
-    *ret_len = len;
-    return 0;
+    r = edited_file_init(f, "standard input", text, len, why);
+    x509_key_free(text);
+    return r;
 }
 
 int enroll_load(const char *path, struct invitation *ret, char why[VS_WHY_BYTES])
 {
-    bool is_stdin = strcmp(path, "-") == 0;
-    char reason[VS_WHY_BYTES], *text = NULL;
-    size_t len;
-    int r = is_stdin ? read_stdin(&text, &len)
-                     : text_file_load(path, INVITATION_BYTES_MAX, &text, &len);
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char reason[VS_WHY_BYTES];
+    int r = strcmp(path, "-") == 0 ? read_stdin(&f, why)
+                                   : edited_file_load(&f, path, INVITATION_BYTES_MAX, why);
 
     if (r < 0)
-        snprintf(reason, sizeof(reason), "%s", vs_err_text(r));
-    else
-        r = invitation_parse(ret, text, len, reason);
-    x509_key_free(text);
-    return r < 0 ? vs_explain(r, why, "%.300s: %s", is_stdin ? "standard input" : path, reason) : 0;
+        return r;
+    r = invitation_parse(ret, f.rest, strlen(f.rest), reason);
+    return r < 0 ? vs_explain(r, why, "%.300s: %s", f.name, reason) : 0;
 }
 
 int enroll_post(const struct cluster_json *file, const char *path, const char *text, char *response,

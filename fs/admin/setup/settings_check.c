@@ -1,11 +1,12 @@
-/* settings_check: other keys than the unit's own are allowed, because they are the mount's
+/* settings_check: other keys than the unit's own are allowed, because they are the program's
  * environment. */
 #include "fs/admin/setup/settings_check.h"
-#include "common/base/cleanup.h"
 #include "common/os/conf.h"
-#include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "fs/admin/setup/env_file.h"
 #include "fs/admin/setup/units.h"
+#include <fnmatch.h>
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,16 +41,28 @@ static unsigned first_line_of(const char *text, const char *key)
     return 0;
 }
 
-/* Return the key of the unit that this one is a misspelling of, or NULL. */
-static const char *intended_key(const char *key)
+/* Return the keys that the unit of this file uses, and then NULL. */
+static const char *const *keys_of(const char *path)
 {
-    static const char *const known[] = { "DATA", "MOUNTPOINT", "OPTIONS" };
+    static const char *const mount[] = { "DATA", "MOUNTPOINT", "OPTIONS", NULL };
+    static const char *const mirror[] = { "SOURCE", "DEST", "OPTIONS", NULL };
+    static const char *const daemon[] = { "DATA", "LISTEN", "OPTIONS", "EXTRA_OPTIONS", NULL };
 
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
-        const bool is_similar = strcasecmp(key, known[i]) == 0 || vs_conf_typos(key, known[i]) == 1;
+    if (fnmatch("mirror-*", basename(path), 0) == 0)
+        return mirror;
+    if (fnmatch("node-*", basename(path), 0) == 0 || fnmatch("meta-*", basename(path), 0) == 0)
+        return daemon;
+    return mount;
+}
 
-        if (is_similar && strcmp(key, known[i]) != 0)
-            return known[i];
+/* Return the key of the unit that this one is a misspelling of, or NULL. */
+static const char *intended_key(const char *path, const char *key)
+{
+    for (const char *const *known = keys_of(path); *known != NULL; known++) {
+        const bool is_similar = strcasecmp(key, *known) == 0 || vs_conf_typos(key, *known) == 1;
+
+        if (is_similar && strcmp(key, *known) != 0)
+            return *known;
     }
     return NULL;
 }
@@ -57,7 +70,7 @@ static const char *intended_key(const char *key)
 static void check_setting(struct check *c, const struct env_entry *entry)
 {
     const unsigned first_line = first_line_of(c->text, entry->key);
-    const char *intended = intended_key(entry->key);
+    const char *intended = intended_key(c->path, entry->key);
     char what[SENTENCE_BYTES];
 
     if (first_line != entry->line) {
@@ -89,18 +102,24 @@ static bool is_continued_comment(const struct env_entry *entry)
 unsigned settings_check(const char *path, settings_mistake_fn *fn, void *arg)
 {
     struct check c = { .path = path, .fn = fn, .arg = arg };
-    VS_AUTO_FREE char *text = NULL;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
     bool continues_comment = false;
     struct env_reader reader;
     struct env_entry entry;
-    size_t len;
+    char why[VS_WHY_BYTES];
+    const int r = edited_file_load(&f, path, UNIT_CONF_BYTES_MAX, why);
 
-    if (text_file_load(path, UNIT_CONF_BYTES_MAX, &text, &len) < 0)
-        return 0;
-    c.text = text;
-    reader = (struct env_reader){ .rest = text };
+    if (r == -EINVAL)
+        fn(arg, why, "until then, systemd cannot read the settings");
+    if (r < 0)
+        return r == -EINVAL ? 1 : 0;
+    c.text = f.text;
+    reader = (struct env_reader){ .rest = f.text };
     while (env_file_next(&reader, &entry)) {
-        if (entry.kind == ENV_STRAY)
+        if (entry.kind == ENV_STRAY && entry.text == f.text && f.rest != f.text)
+            report_mistake(&c, &entry, "this line has no effect, because of a byte order mark",
+                           "save the file as UTF-8 without one, or begin it with a comment");
+        else if (entry.kind == ENV_STRAY)
             report_mistake(&c, &entry, "this line has no effect, because it is not NAME=VALUE",
                            "to continue the previous line, end that with a backslash");
         else if (entry.kind == ENV_SETTING && continues_comment)
@@ -111,6 +130,22 @@ unsigned settings_check(const char *path, settings_mistake_fn *fn, void *arg)
         continues_comment = is_continued_comment(&entry);
     }
     return c.mistake_count;
+}
+
+void settings_check_all(settings_mistake_fn *fn, void *arg)
+{
+    static const char *const names[] = { "mount.conf", "mirror-*.conf", "node-*.conf",
+                                         "meta-*.conf" };
+    char pattern[MACHINE_PATH_BYTES];
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        glob_t files = { 0 };
+
+        (void)glob(machine_config_path(pattern, "%s", names[i]), 0, NULL, &files);
+        for (size_t k = 0; k < files.gl_pathc; k++)
+            (void)settings_check(files.gl_pathv[k], fn, arg);
+        globfree(&files);
+    }
 }
 
 static void print_mistake(void *arg, const char *mistake, const char *remedy)

@@ -4,7 +4,7 @@
 #include "common/crypt/key_source.h"
 #include "common/os/mount_table.h"
 #include "common/os/secret_input.h"
-#include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "fs/admin/standalone/impl.h"
 #include "fs/mount/report/alert_send.h"
 #include "fs/web/users.h"
@@ -42,16 +42,17 @@ static int ask_new_secret(struct standalone *s, const char *prompt, char ret[QUE
     }
 }
 
-static int read_secret_file(struct standalone *s, const char *path, char ret[QUESTION_ANSWER_BYTES])
+/* Read all of a file, or only its first line. */
+static int read_secret_file(struct standalone *s, const char *path, bool is_one_line,
+                            char ret[QUESTION_ANSWER_BYTES])
 {
-    VS_AUTO_FREE char *text = NULL;
-    size_t len;
-    const int r = text_file_load(path, QUESTION_ANSWER_BYTES - 1, &text, &len);
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    const char *text;
 
-    if (r < 0)
-        return standalone_fail(s, "cannot read %.300s: %s", path, vs_err_text(r));
-    memcpy(ret, text, len + 1);
-    explicit_bzero(text, len);
+    if (edited_file_load(&f, path, QUESTION_ANSWER_BYTES - 1, s->why) < 0)
+        return -EINVAL;
+    text = is_one_line ? edited_file_next_line(&f) : f.text;
+    snprintf(ret, QUESTION_ANSWER_BYTES, "%s", text != NULL ? text : "");
     return 0;
 }
 
@@ -68,7 +69,7 @@ static int choose_passphrase_file(struct standalone *s)
         machine_config_path(s->key_file, "passphrase-%u", n);
         if (access(s->key_file, F_OK) < 0 && errno == ENOENT)
             return 0;
-        is_same = read_secret_file(s, s->key_file, present) == 0 &&
+        is_same = read_secret_file(s, s->key_file, false, present) == 0 &&
                   strcmp(present, s->secrets.passphrase) == 0;
         explicit_bzero(present, sizeof(present));
         if (is_same)
@@ -185,7 +186,7 @@ static int choose_alert_url(struct standalone *s)
         snprintf(s->secrets.alert_url, sizeof(s->secrets.alert_url), ALERT_URL_NONE);
         return 0;
     }
-    if (read_secret_file(s, file, s->secrets.alert_url) < 0)
+    if (read_secret_file(s, file, false, s->secrets.alert_url) < 0)
         return -EINVAL;
     return alert_url_check(&parsed, file, s->secrets.alert_url, s->why);
 }
@@ -244,9 +245,8 @@ static int choose_password(struct standalone *s)
     if (is_for_page && is_for_share)
         purpose = "the web page and the share";
     if (s->args->password_file != NULL) {
-        if (read_secret_file(s, s->args->password_file, password) < 0)
+        if (read_secret_file(s, s->args->password_file, true, password) < 0)
             return -EINVAL;
-        password[strcspn(password, "\r\n")] = '\0';
         if (has_valid_length(password))
             return 0;
         return standalone_fail(s, "the password must have %d to %d characters", SECRET_LEN_MIN,

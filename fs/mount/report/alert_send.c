@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
@@ -19,8 +20,6 @@
 #define KILL_WAIT_MS       1000 /* A killed process may be stuck in the kernel. */
 #define POLL_MS            20
 #define URL_FILE_BYTES_MAX 65536
-#define BLANKS             " \t\r"
-#define UTF8_BOM           "\xef\xbb\xbf"
 #define HOST_CHARS         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
 /* Healthchecks sends this with status 200. */
 #define UNKNOWN_CHECK_BODY "OK (not found)"
@@ -50,92 +49,58 @@ static int url_parse(struct alert_url *u, const char *kind, const char *url, cha
     return 0;
 }
 
-/* Remove a comment, and the blanks and quotes around the rest. */
-static char *trim_line(char *line)
+static int url_parse_file(struct alert_url *u, const char *kind, struct edited_file *f, char *why)
 {
-    size_t len = 0;
+    char *entry = edited_file_next_entry(f), mistake[VS_WHY_BYTES];
 
-    line += strspn(line, BLANKS);
-    for (size_t word = 0; line[word] != '\0' && line[word] != '#';) {
-        len = word + strcspn(line + word, BLANKS);
-        word = len + strspn(line + len, BLANKS);
-    }
-    if (len >= 2 && strchr("\"'", line[0]) != NULL && line[len - 1] == line[0]) {
-        line++;
-        len -= 2;
-    }
-    line[len] = '\0';
-    return line;
-}
-
-static int url_parse_lines(struct alert_url *u, const char *kind, const char *file, char *text,
-                           char *why)
-{
-    char mistake[VS_WHY_BYTES];
-    bool has_url = false;
-
-    if (strncmp(text, UTF8_BOM, strlen(UTF8_BOM)) == 0)
-        text += strlen(UTF8_BOM);
-    for (unsigned number = 1; text != NULL; number++) {
-        const char *line = trim_line(strsep(&text, "\n"));
-
-        if (line[0] == '\0')
-            continue;
-        if (has_url)
-            return vs_explain(-EINVAL, why,
-                              "%.200s:%u: the file may have only one URL; begin other lines with #",
-                              file, number);
-        if (url_parse(u, kind, line, mistake) < 0)
-            return vs_explain(-EINVAL, why, "%.200s:%u: %.300s", file, number, mistake);
-        has_url = true;
-    }
-    return has_url ? 0 : vs_explain(-EINVAL, why, "%.200s has no %s URL", file, kind);
+    if (entry == NULL)
+        return vs_explain(-EINVAL, why, "%.200s has no %s URL", f->name, kind);
+    if (url_parse(u, kind, edited_file_value(entry), mistake) < 0)
+        return edited_file_mistake(f, why, mistake);
+    if (edited_file_next_entry(f) != NULL)
+        return edited_file_mistake(f, why,
+                                   "the file may have only one URL; begin other lines with #");
+    return 0;
 }
 
 static int url_load(struct alert_url *u, const char *kind, const char *file, char *why)
 {
-    VS_AUTO_FREE char *text = NULL;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char reason[VS_WHY_BYTES];
     struct stat st;
-    size_t len = 0;
     int r;
 
     if (stat(file, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 077) != 0)
         return vs_explain(-EACCES, why,
                           "other users can read the %s URL in %.200s; run: chmod 600 %.200s", kind,
                           file, file);
-    r = text_file_load(file, URL_FILE_BYTES_MAX, &text, &len);
+    r = edited_file_load(&f, file, URL_FILE_BYTES_MAX, reason);
     if (r < 0)
-        return vs_explain(r, why, "cannot read the %s URL from %.200s: %s", kind, file,
-                          vs_err_text(r));
-    r = url_parse_lines(u, kind, file, text, why);
-    explicit_bzero(text, len);
-    return r;
+        return vs_explain(r, why, "cannot read the %s URL from %.400s", kind, reason);
+    return url_parse_file(u, kind, &f, why);
 }
 
 bool alert_url_file_is_none(const char *file)
 {
-    VS_AUTO_FREE char *text = NULL;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char why[VS_WHY_BYTES], *entry;
     struct stat st;
-    size_t len;
 
     if (stat(file, &st) < 0 || !S_ISREG(st.st_mode)) /* A pipe can be read only once. */
         return false;
-    if (text_file_load(file, sizeof(ALERT_URL_NONE), &text, &len) < 0)
+    if (edited_file_load(&f, file, URL_FILE_BYTES_MAX, why) < 0)
         return false;
-    return strcmp(text, ALERT_URL_NONE) == 0 || strcmp(text, ALERT_URL_NONE "\n") == 0;
+    entry = edited_file_next_entry(&f);
+    return entry != NULL && strcmp(edited_file_value(entry), ALERT_URL_NONE) == 0 &&
+           edited_file_next_entry(&f) == NULL;
 }
 
 int alert_url_check(struct alert_url *u, const char *file, const char *text, char why[VS_WHY_BYTES])
 {
-    char lines[URL_FILE_BYTES_MAX + 1];
-    int r;
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    const int r = edited_file_init(&f, file, text, strlen(text), why);
 
-    if (strlen(text) >= sizeof(lines))
-        return vs_explain(-EMSGSIZE, why, "%.200s is too long for an alert URL", file);
-    memcpy(lines, text, strlen(text) + 1);
-    r = url_parse_lines(u, "alert", file, lines, why);
-    explicit_bzero(lines, sizeof(lines));
-    return r;
+    return r < 0 ? r : url_parse_file(u, "alert", &f, why);
 }
 
 int alert_url_open(struct alert_url *u, const char *kind, const char *url, const char *file,

@@ -69,7 +69,7 @@ static void none_is_enoent_and_nonsense_names_the_file(void **state)
     assert_non_null(strstr(rig->why, rig->path));
     assert_int_equal(truncate(rig->path, CLUSTER_JSON_BYTES_MAX + 5), 0);
     assert_int_equal(cluster_file_load(rig->path, &rig->back, rig->why), -EMSGSIZE);
-    assert_non_null(strstr(rig->why, "larger than 1 MiB"));
+    assert_non_null(strstr(rig->why, "the limit is 2097152 bytes"));
 }
 
 /* What a person did in an editor: `from` of the saved file became `to`. */

@@ -132,6 +132,27 @@ static void crlf_and_a_bom_do_not_matter_on_either_side(void **state)
     assert_int_equal(open_with(x, &slots, "two\r\nlines\r\n"), 0);
 }
 
+static void an_accent_may_be_composed_or_not(void **state)
+{
+    static const char *const made[] = { "caf\xc3\xa9 th\xc3\xa9",
+                                        BOM "cafe\xcc\x81 the\xcc\x81\r" };
+    static const char mixed[] = "cafe\xcc\x81 th\xc3\xa9", latin1[] = "caf\xe9 th\xe9";
+    struct rig *x = *state;
+    struct key_slots slots;
+
+    for (size_t m = 0; m < 2; m++) {
+        slots = slots_for(made[m]);
+        assert_int_equal(open_with(x, &slots, made[1 - m]), 0);
+        assert_int_equal(open_with(x, &slots, mixed), 0);
+        assert_int_equal(open_with(x, &slots, "cafe and the"), -EACCES);
+    }
+    /* Bytes in no normal form still open their own slot. */
+    slots = slots_for(mixed);
+    assert_int_equal(open_with(x, &slots, mixed), 0);
+    slots = slots_for(latin1);
+    assert_int_equal(open_with(x, &slots, latin1), 0);
+}
+
 static void two_secrets_come_from_two_lines(void **state)
 {
     static const char text[] = "first secret\nsecond secret\n";
@@ -190,6 +211,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_newline_at_the_end_does_not_count),
         TEST(crlf_and_a_bom_do_not_matter_on_either_side),
+        TEST(an_accent_may_be_composed_or_not),
         TEST(two_secrets_come_from_two_lines),
         TEST(without_a_file_systemd_is_asked),
         TEST(what_cannot_be_a_key_is_refused),

@@ -1,5 +1,6 @@
 /* The file of users: what is read, what is refused, and how it changes. */
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "fs/web/users.h"
 #include "tests/support/temp_dir.h"
 #include <errno.h>
@@ -21,10 +22,45 @@ static int parse(const char *text)
 {
     char why[VS_WHY_BYTES];
     struct users u;
-    int r = users_parse(text, &u, why);
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    int r;
 
+    assert_int_equal(edited_file_init(&f, "users", text, strlen(text), why), 0);
+    r = users_parse(&f, &u, why);
     users_close(&u);
     return r;
+}
+
+static void the_file_works_as_editors_save_it(void **state)
+{
+    static const char text[] =
+        UTF8_BOM "# the family\r\n\r\nlinks " HASH " # secret\r\n"
+                 "  user\t#1 watch scrypt 4 8 1 " SALT " " HASH " ; the first\r\nunix #1 anna\r\n";
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char why[VS_WHY_BYTES];
+    struct users u;
+
+    (void)state;
+    assert_int_equal(edited_file_init(&f, "users", text, strlen(text), why), 0);
+    assert_int_equal(users_parse(&f, &u, why), 0);
+    assert_int_equal(u.count, 1);
+    assert_string_equal(u.v[0].name, "#1");
+    assert_string_equal(u.v[0].unix_user, "anna");
+    users_close(&u);
+}
+
+static void an_accent_may_be_composed_or_not(void **state)
+{
+    static const char *const forms[] = { "caf\xc3\xa9 au lait", "cafe\xcc\x81 au lait" };
+    struct user user = { .cost = { 4, 8, 1 } };
+
+    (void)state;
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(secret_hash(forms[i], user.salt, &user.cost, user.hash), 0);
+        assert_true(user_has_password(&user, forms[0]));
+        assert_true(user_has_password(&user, forms[1]));
+        assert_false(user_has_password(&user, "cafe au lait"));
+    }
 }
 
 static void every_line_is_a_user_or_the_key(void **state)
@@ -142,7 +178,7 @@ static void what_others_can_read_is_refused(void **state)
     assert_int_equal(CHANGE(path, why, "anna", "correct horse", 0), -EACCES);
     assert_int_equal(text_file_save(path, KEY "nonsense\n", 0600), 0);
     assert_int_equal(users_load(path, &u, why), -EINVAL);
-    assert_non_null(strstr(why, "line 2"));
+    assert_non_null(strstr(why, "users:2: "));
     assert_int_equal(CHANGE(path, why, "anna", "correct horse", 0), -EINVAL);
     temp_dir_remove(dir);
 }
@@ -166,6 +202,8 @@ static void weak_passwords_and_odd_names_are_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_file_works_as_editors_save_it),
+        cmocka_unit_test(an_accent_may_be_composed_or_not),
         cmocka_unit_test(every_line_is_a_user_or_the_key),
         cmocka_unit_test(passwords_and_roles_are_kept_in_a_private_file),
         cmocka_unit_test(only_the_right_password_is_right),

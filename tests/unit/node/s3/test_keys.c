@@ -3,6 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/os/text_file.h"
+#include "common/text/edited_file.h"
 #include "tests/support/temp_dir.h"
 
 #include <errno.h>
@@ -20,31 +21,39 @@ static const char text[] =
     "region = x\n\n[other]\naws_access_key_id=BBB\naws_secret_access_key = t\n"
     "aws_session_token = long\n";
 
+static bool parses(const char *content, const char *profile, struct s3_keys *k)
+{
+    EDITED_FILE_AUTO struct edited_file f = { 0 };
+    char why[VS_WHY_BYTES];
+
+    assert_int_equal(edited_file_init(&f, "keys", content, strlen(content), why), 0);
+    return s3_keys_parse(&f, profile, k, why) == 0;
+}
+
 static void a_profile_has_its_own_keys(void **state)
 {
     struct s3_keys k = { .key = "" };
 
     (void)state;
-    assert_true(s3_keys_parse("\xef\xbb\xbf"
-                              "aws_access_key_id=A\r\naws_secret_access_key=s\r\n",
-                              "default", &k));
-    assert_true(
-        s3_keys_parse("aws_access_key_id = A#1 # mine\naws_secret_access_key = \"s ;t\" ; old\n\n",
-                      "default", &k));
+    assert_true(parses("\xef\xbb\xbf"
+                       "aws_access_key_id=A\r\naws_secret_access_key=s\r\n",
+                       "default", &k));
+    assert_true(parses("aws_access_key_id = A#1 # mine\naws_secret_access_key = \"s ;t\" ; old\n\n",
+                       "default", &k));
     assert_string_equal(k.key, "A#1");
     assert_string_equal(k.secret, "s ;t");
-    assert_true(s3_keys_parse(text, "default", &k));
+    assert_true(parses(text, "default", &k));
     assert_string_equal(k.key, "AAA");
     assert_string_equal(k.secret, "s/+=");
     assert_string_equal(k.token, "");
-    assert_true(s3_keys_parse(text, "other", &k));
+    assert_true(parses(text, "other", &k));
     assert_string_equal(k.key, "BBB");
     assert_string_equal(k.token, "long");
     k = (struct s3_keys){ .key = "" };
-    assert_false(s3_keys_parse(text, "oth", &k));
-    assert_false(s3_keys_parse("", "default", &k));
-    assert_false(s3_keys_parse("aws_access_key_id=A", "default", &k));
-    assert_true(s3_keys_parse("aws_access_key_id=A\naws_secret_access_key=B", "any", &k));
+    assert_false(parses(text, "oth", &k));
+    assert_false(parses("", "default", &k));
+    assert_false(parses("aws_access_key_id=A", "default", &k));
+    assert_true(parses("aws_access_key_id=A\naws_secret_access_key=B", "any", &k));
 }
 
 static int setup(void **state)
