@@ -3,7 +3,8 @@
 #include <string.h>
 #include <utf8proc.h>
 
-#define DECOMPOSED_MAX 18 /* code points that one character can become (U+FDFA) */
+#define REPLACEMENT_CHARACTER 0xfffd
+#define DECOMPOSED_MAX        18 /* code points that one character can become (U+FDFA) */
 #define FOLD_OPTIONS                                                                               \
     (UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK |               \
      UTF8PROC_IGNORE | UTF8PROC_LUMP)
@@ -42,7 +43,7 @@ void name_fold(const char *text, char ret[NAME_FOLD_BYTES])
             continue;
         }
         n = utf8proc_iterate(at, end - at, &c);
-        c = n > 0 ? c : *at;
+        c = n > 0 ? c : REPLACEMENT_CHARACTER;
         at += n > 0 ? n : 1;
         n = utf8proc_decompose_char(c, parts, DECOMPOSED_MAX, FOLD_OPTIONS, &boundary);
         for (utf8proc_ssize_t i = 0; i < n && i < DECOMPOSED_MAX; i++)

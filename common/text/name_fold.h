@@ -9,8 +9,8 @@
 
 #define NAME_FOLD_BYTES 1024 /* a longer result is truncated */
 
-/* Fold case and compatibility forms (NFKD), and remove accents. Bytes that are not UTF-8 are read
- * as Latin-1. */
+/* Fold case and compatibility forms (NFKD), and remove accents. Bytes that are not UTF-8 become
+ * U+FFFD. */
 void name_fold(const char *text, char ret[NAME_FOLD_BYTES]);
 
 /* Write the form in which the clients of Samba compare a file name: in upper case like Windows, and

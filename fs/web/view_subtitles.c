@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
 #include "common/text/charset.h"
+#include "common/text/edited_file.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/view.h"
 #include "ingest/cut/srt_times.h"
@@ -76,7 +77,9 @@ static int add_cue(void *arg, uint32_t start_ms, uint32_t end_ms, const char *te
 /* Extensions are often wrong, so the content decides. */
 static uint32_t format_of(const struct vs_buf *text)
 {
-    if (text->len >= 6 && memcmp(text->data, "WEBVTT", 6) == 0)
+    const size_t start = edited_file_bom_bytes(text->data, text->len);
+
+    if (text->len >= start + 6 && memcmp(text->data + start, "WEBVTT", 6) == 0)
         return CUTTER_FILE_VTT;
     return text->len > 0 && memmem(text->data, text->len, "\nDialogue:", 10) != NULL
                ? CUTTER_FILE_ASS
@@ -112,7 +115,7 @@ static bool has_only_unreadable_text(const struct extraction *e)
 {
     if (e->has_cues || e->request.stream == CUTTER_FILE_VTT)
         return false;
-    for (size_t i = 0; i < e->text.len; i++)
+    for (size_t i = edited_file_bom_bytes(e->text.data, e->text.len); i < e->text.len; i++)
         if (e->text.data[i] > ' ')
             return true;
     return false;
@@ -121,7 +124,6 @@ static bool has_only_unreadable_text(const struct extraction *e)
 static int load_text(struct extraction *e, uint64_t file_bytes)
 {
     VS_AUTO_FREE uint8_t *bytes = NULL;
-    char language[SIDECAR_LANGUAGE_BYTES];
     ssize_t n;
     int r;
 
@@ -131,8 +133,7 @@ static int load_text(struct extraction *e, uint64_t file_bytes)
     n = bytes != NULL ? fd_read_all(e->fd, bytes, file_bytes) : -ENOMEM;
     if (n < 0)
         return (int)n;
-    sidecar_language(e->path, language);
-    r = charset_to_utf8(bytes, (size_t)n, language, &e->text, 3 * SUBTITLES_FILE_BYTES_MAX);
+    r = charset_to_utf8(bytes, (size_t)n, &e->text, 3 * SUBTITLES_FILE_BYTES_MAX);
     convert_line_ends(&e->text);
     if (r == 0 && format_of(&e->text) == CUTTER_FILE_SRT)
         r = complete_times(&e->text);

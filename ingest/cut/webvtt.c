@@ -106,8 +106,7 @@ static size_t translate(struct cue *c, const char *at, size_t left)
         put_character(c, *at == '\t' ? " " : at, len);
         return len;
     }
-    code = (uint8_t)*at;
-    put_character(c, (char[]){ (char)(0xc0 | code >> 6), (char)(0x80 | (code & 0x3f)) }, 2);
+    put_character(c, "\xef\xbf\xbd", 3);
     return 1;
 }
 

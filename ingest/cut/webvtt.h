@@ -2,7 +2,7 @@
  *
  * The input is untrusted text with ASS markup. Italics, bold, underline and placement at the top
  * are kept; other markup and drawings are dropped. Everything else is escaped, so the input can
- * neither add a tag nor end its cue. Bytes that are not UTF-8 are read as Latin-1.
+ * neither add a tag nor end its cue. Bytes that are not UTF-8 become U+FFFD.
  *
  * Pure. Threads: any. */
 #ifndef VS_INGEST_CUT_WEBVTT_H

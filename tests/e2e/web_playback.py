@@ -243,17 +243,17 @@ def damaged(b):
 
 def names(b):
     load(b, "")
-    b.wait("return [...document.querySelectorAll('a.tile')].find((t) => t.textContent.includes('Vidéos'))?.click() ?? "
+    b.wait("return [...document.querySelectorAll('a.tile')].find((t) => t.textContent.includes('Vid\ufffdos'))?.click() ?? "
            "location.hash === '#/Vid%E9os'")
     b.wait("return document.querySelectorAll('button.tile').length === 2")
     b.click("button.tile")
     reaches(b, 0)
     load(b, b.run("return location.hash"))
-    shows(b, "Café 50% #1 a+b.mp4")
+    shows(b, "Caf\ufffd 50% #1 a+b.mp4")
     reaches(b, 0)
     cue(b, "SRT file", "Un")
     press(b, "#next")
-    shows(b, "Thé.mkv")
+    shows(b, "Th\ufffd.mkv")
     reaches(b, 0)
     press(b, "#share")
     b.wait("const form = document.querySelector('dialog.form form'); form?.requestSubmit(); return form")

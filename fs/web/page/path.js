@@ -29,11 +29,10 @@ export function decodePath(text) {
   });
 }
 
-/** A path as text for people. Bytes that are not UTF-8 are read as Windows-1252, the most common legacy encoding.
+/** A path as text for people. Bytes that are not UTF-8 become U+FFFD.
  * @param {string} path */
 export function readable(path) {
-  const decoder = new TextDecoder("windows-1252");
-  return path.replace(ESCAPED_BYTE, (byte) => decoder.decode(Uint8Array.of(byte.charCodeAt(0) - ESCAPE)));
+  return path.replace(ESCAPED_BYTE, "\ufffd");
 }
 
 /** @param {string} path */

@@ -34,7 +34,7 @@ srt 'Привет, как твои дела?' 'Пока' | iconv -t CP1251 >"$ep
 srt 'Où est le café ?' 'Voilà' | iconv -t CP1252 | tr '\n' '\r' >"$episode.srt"
 srt 'Właśnie się śmieję, proszę usiąść.' 'Zażółć gęślą jaźń.' | iconv -t ISO-8859-2 >"$episode.pl.srt"
 srt 'Grüße' 'Tschüss' | ff -f srt -i pipe: -f ass - | iconv -t UTF-16 >"$episode.de.ass"
-printf 'WEBVTT\n\n00:00.000 --> 00:20.000\n&lt;script&gt;¡Hola!\n' >"$episode.es.vtt"
+printf '\xef\xbb\xbfWEBVTT\n\n00:00.000 --> 00:20.000\n&lt;script&gt;¡Hola!\n' >"$episode.es.vtt"
 ff -i "$short" -i "$WORK/embedded.srt" -t 3 -c copy -c:s mov_text -metadata:s:s language=eng "Harbour/Season 1/Harbour S01E10.mp4"
 cp "$short" "Harbour/Season 2/Harbour S02E01.mkv"
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-static void assert_recognized(const char *encoding, const char *language, const char *dialogue)
+static void assert_recognized(const char *encoding, const char *dialogue)
 {
     char text[512], encoded[1024], *from = text, *to = encoded;
     size_t left =
@@ -22,8 +22,7 @@ static void assert_recognized(const char *encoding, const char *language, const 
 
     assert_int_equal(iconv(c, &from, &left, &to, &space), 0);
     iconv_close(c);
-    assert_int_equal(
-        charset_to_utf8((uint8_t *)encoded, sizeof(encoded) - space, language, &b, 1024), 0);
+    assert_int_equal(charset_to_utf8((uint8_t *)encoded, sizeof(encoded) - space, &b, 1024), 0);
     assert_int_equal(vs_buf_append(&b, "", 1, 1025), 0);
     assert_string_equal((const char *)b.data, text);
     vs_buf_close(&b);
@@ -34,8 +33,6 @@ static void the_text_decides(void **state)
     static const char *const cases[][2] = {
         { "UTF-8", "Grüße, 世界" },
         { "UTF-16", "Grüße, 世界" },
-        { "UTF-16LE", "Grüße" },
-        { "UTF-16BE", "Grüße" },
         { "CP1252", "Café" },
         { "CP1252", "Où est-il allé ? Ça, c’est sûr, à côté." },
         { "CP1252", "Schöne Grüße aus München." },
@@ -58,15 +55,24 @@ static void the_text_decides(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        assert_recognized(cases[i][0], "", cases[i][1]);
+        assert_recognized(cases[i][0], cases[i][1]);
 }
 
-static void the_language_decides_where_the_text_cannot(void **state)
+static void damage_costs_only_its_own_bytes(void **state)
 {
+    enum { COPIES = 20000 };
+    struct vs_buf text = { 0 }, b = { 0 };
+
     (void)state;
-    assert_recognized("CP1250", "CS", "čas");
-    assert_recognized("CP1257", "lt-LT", "Ačiū");
-    assert_recognized("UTF-8", "ru", "Да");
+    assert_int_equal(vs_buf_append(&text, "\xef\xbb\xbf", 3, SIZE_MAX), 0);
+    for (unsigned i = 0; i < COPIES; i++)
+        assert_int_equal(vs_buf_append(&text, "\xc3\xa9\xff.", 4, SIZE_MAX), 0);
+    assert_int_equal(vs_buf_append(&text, "\xc3", 1, SIZE_MAX), 0);
+    assert_int_equal(charset_to_utf8(text.data, text.len, &b, SIZE_MAX), 0);
+    assert_int_equal(b.len, 3 + 3 * COPIES);
+    assert_memory_equal(b.data + b.len - 3, "\xc3\xa9.", 3);
+    vs_buf_close(&text);
+    vs_buf_close(&b);
 }
 
 static void the_output_is_bounded(void **state)
@@ -74,8 +80,8 @@ static void the_output_is_bounded(void **state)
     struct vs_buf b = { 0 };
 
     (void)state;
-    assert_int_equal(charset_to_utf8((const uint8_t *)"caf\xe9", 4, "", &b, 4), -EMSGSIZE);
-    assert_int_equal(charset_to_utf8((const uint8_t *)"", 0, "", &b, 4), 0);
+    assert_int_equal(charset_to_utf8((const uint8_t *)"cafes", 5, &b, 4), -EMSGSIZE);
+    assert_int_equal(charset_to_utf8((const uint8_t *)"", 0, &b, 4), 0);
     vs_buf_close(&b);
 }
 
@@ -83,7 +89,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_text_decides),
-        cmocka_unit_test(the_language_decides_where_the_text_cannot),
+        cmocka_unit_test(damage_costs_only_its_own_bytes),
         cmocka_unit_test(the_output_is_bounded),
     };
 

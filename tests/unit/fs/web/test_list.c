@@ -109,7 +109,7 @@ static void a_search_ignores_case_accents_and_normalization(void **state)
         lists(*state, target, PATHS(cases[i][0]), 1, 0);
     }
     web_rig_write(*state, "Caf\xe9s", "1", 1);
-    lists(*state, "/api/search?q=cafes&limit=0", PATHS(NULL), 1, 0);
+    lists(*state, "/api/search?q=caf%EF%BF%BDs&limit=0", PATHS(NULL), 1, 0);
 }
 
 static void a_search_sees_changes_unless_it_is_cached(void **state)

@@ -40,7 +40,7 @@ static void text_stays_text(void **state)
     assert_cue("<script>&lt;", "\n&lt;script&gt;&amp;lt;");
     assert_cue("a\r\n\r\n \n00:00.000 --> 00:09.000\\N\\Nb\n",
                "\na\n00:00.000 --&gt; 00:09.000\nb");
-    assert_cue("caf\xe9\x01", "\ncaf\xc3\xa9");
+    assert_cue("caf\xe9\x01", "\ncaf\xef\xbf\xbd");
 }
 
 int main(void)
