@@ -1,29 +1,92 @@
 /* mount_table: compares a path with the mount points of /etc/fstab and /proc/self/mountinfo. */
 #include "common/os/mount_table.h"
-#include "common/base/cleanup.h"
 #include <errno.h>
 #include <libgen.h>
-#include <mntent.h>
+#include <libmount/libmount.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
+
+/* It has no cache, so libmount resolves no path or tag, and a hung disk cannot block it. */
+struct table {
+    struct libmnt_table *entries;
+    struct libmnt_iter *position;
+};
+
+static void table_close(struct table *t)
+{
+    mnt_free_iter(t->position);
+    mnt_unref_table(t->entries);
+}
+
+#define AUTO_TABLE __attribute__((cleanup(table_close)))
+
+static int table_read(struct table *t, const char *path,
+                      int (*parse)(struct libmnt_table *, const char *))
+{
+    *t = (struct table){ mnt_new_table(), mnt_new_iter(MNT_ITER_FORWARD) };
+    if (t->entries == NULL || t->position == NULL)
+        return -ENOMEM;
+    return parse(t->entries, path);
+}
+
+static bool fstab_read(struct table *t)
+{
+    return table_read(t, "/etc/fstab", mnt_table_parse_fstab) == 0;
+}
+
+/* Return the next entry that has a mount point and a type, or NULL. */
+static struct libmnt_fs *table_next(struct table *t)
+{
+    struct libmnt_fs *fs;
+
+    while (mnt_table_next_fs(t->entries, t->position, &fs) == 0)
+        if (mnt_fs_get_target(fs) != NULL && mnt_fs_get_fstype(fs) != NULL)
+            return fs;
+    return NULL;
+}
+
+static bool has_option(struct libmnt_fs *fs, const char *name)
+{
+    return mnt_fs_get_option(fs, name, NULL, NULL) == 0;
+}
+
+static struct mount_line line_of(struct libmnt_fs *fs)
+{
+    const dev_t device = mnt_fs_get_devno(fs);
+    struct mount_line line = { .id = (unsigned)mnt_fs_get_id(fs),
+                               .allows_others = has_option(fs, "allow_other"),
+                               .type = mnt_fs_get_fstype(fs),
+                               .path = mnt_fs_get_target(fs),
+                               .source = mnt_fs_get_source(fs),
+                               .user = -1,
+                               .device = { major(device), minor(device) } };
+    unsigned long propagation = 0;
+    char *user = NULL;
+    size_t user_len;
+
+    if (line.source == NULL)
+        line.source = "";
+    if (mnt_fs_get_propagation(fs, &propagation) == 0)
+        line.is_shared = (propagation & MS_SHARED) != 0;
+    if (mnt_fs_get_option(fs, "user_id", &user, &user_len) == 0 && user != NULL)
+        line.user = strtol(user, NULL, 10);
+    return line;
+}
 
 int mount_table_each(const char *mountinfo, const char *fstype, mount_table_fn *fn, void *arg)
 {
-    FILE *f = fopen(mountinfo, "re");
-    VS_AUTO_FREE char *line = NULL;
-    size_t cap = 0;
-    int r = 0;
+    AUTO_TABLE struct table table = { 0 };
+    struct libmnt_fs *fs;
+    int r = table_read(&table, mountinfo, mnt_table_parse_file);
 
-    if (f == NULL)
-        return -errno;
-    while (r == 0 && getline(&line, &cap, f) > 0) {
-        struct mount_line mount;
+    while (r == 0 && (fs = table_next(&table)) != NULL) {
+        const struct mount_line mount = line_of(fs);
 
-        if (mount_line_parse(line, fstype, &mount))
+        if (fstype == NULL || strcmp(mount.type, fstype) == 0)
             r = fn(arg, &mount);
     }
-    fclose(f);
     return r;
 }
 
@@ -107,22 +170,35 @@ bool mount_table_locate(const char *path, struct mount_place *ret)
     return mount_table_find_holder(ret->path, ret->mount_point);
 }
 
+bool mount_table_fstab_has(const char *mount_point)
+{
+    AUTO_TABLE struct table fstab = { 0 };
+    struct libmnt_fs *fs;
+
+    if (!fstab_read(&fstab))
+        return false;
+    while ((fs = table_next(&fstab)) != NULL)
+        if (mnt_fs_streq_target(fs, mount_point))
+            return true;
+    return false;
+}
+
 bool mount_table_disk_is_missing(const char *path, char ret[PATH_MAX])
 {
-    char real[PATH_MAX], buffer[3 * PATH_MAX];
+    AUTO_TABLE struct table fstab = { 0 };
+    char real[PATH_MAX];
     const int mounted = resolve(path, real) ? holder_of(real).length : -1;
-    FILE *fstab = mounted >= 0 ? setmntent("/etc/fstab", "re") : NULL;
-    bool is_missing = false;
-    struct mntent entry;
+    struct libmnt_fs *fs;
 
-    if (fstab == NULL)
+    if (mounted < 0 || !fstab_read(&fstab))
         return false;
-    while (!is_missing && getmntent_r(fstab, &entry, buffer, sizeof(buffer)) != NULL)
-        is_missing = prefix_length(entry.mnt_dir, real) > mounted;
-    if (is_missing)
-        snprintf(ret, PATH_MAX, "%s", entry.mnt_dir);
-    endmntent(fstab);
-    return is_missing;
+    while ((fs = table_next(&fstab)) != NULL) {
+        if (prefix_length(mnt_fs_get_target(fs), real) > mounted) {
+            snprintf(ret, PATH_MAX, "%s", mnt_fs_get_target(fs));
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The boot cannot do without these, whatever their options are. */
@@ -137,40 +213,35 @@ static bool is_system_directory(const char *point)
 }
 
 /* See systemd.mount(5): local-fs.target requires all other entries. */
-static bool is_optional_at_boot(const struct mntent *entry)
+static bool is_optional_at_boot(struct libmnt_fs *fs)
 {
     static const char *const options[] = { "nofail", "noauto", "_netdev", "x-systemd.automount" };
-    static const char *const network_types[] = { "nfs", "nfs4", "cifs", "smb3" };
 
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
-        if (hasmntopt(entry, options[i]) != NULL)
+        if (has_option(fs, options[i]))
             return true;
-    for (size_t i = 0; i < sizeof(network_types) / sizeof(network_types[0]); i++)
-        if (strcmp(entry->mnt_type, network_types[i]) == 0)
-            return true;
-    return false;
+    return mnt_fs_is_netfs(fs);
 }
 
 bool mount_table_disk_blocks_boot(const char *path, char ret[PATH_MAX])
 {
-    FILE *fstab = setmntent("/etc/fstab", "re");
-    char buffer[3 * PATH_MAX];
+    AUTO_TABLE struct table fstab = { 0 };
     bool blocks_boot = false;
-    struct mntent entry;
+    struct libmnt_fs *fs;
     int longest = -1;
 
-    if (fstab == NULL)
+    if (!fstab_read(&fstab))
         return false;
-    while (getmntent_r(fstab, &entry, buffer, sizeof(buffer)) != NULL) {
-        const int length = prefix_length(entry.mnt_dir, path);
+    while ((fs = table_next(&fstab)) != NULL) {
+        const char *point = mnt_fs_get_target(fs);
+        const int length = prefix_length(point, path);
 
         if (length <= longest)
             continue;
         longest = length;
-        blocks_boot = !is_system_directory(entry.mnt_dir) && !is_optional_at_boot(&entry);
-        snprintf(ret, PATH_MAX, "%s", entry.mnt_dir);
+        blocks_boot = !is_system_directory(point) && !is_optional_at_boot(fs);
+        snprintf(ret, PATH_MAX, "%s", point);
     }
-    endmntent(fstab);
     return blocks_boot;
 }
 

@@ -1,4 +1,5 @@
-/* mount_table: what /etc/fstab and the kernel's list of mounts say about a directory.
+/* mount_table: what /etc/fstab and the kernel's list of mounts say about a directory; the
+ * wrapper of libmount.
  *
  * Failure: if a table cannot be read, the result is false.
  *
@@ -6,7 +7,6 @@
 #ifndef VS_COMMON_OS_MOUNT_TABLE_H
 #define VS_COMMON_OS_MOUNT_TABLE_H
 
-#include "common/base/mount_line.h"
 #include <limits.h>
 #include <stdbool.h>
 
@@ -14,6 +14,18 @@
 /* types of file systems */
 #define MOUNT_TABLE_LIBRARY  "fuse.vstackfs"
 #define MOUNT_TABLE_MERGERFS "fuse.mergerfs"
+
+/* One line of a mountinfo file (proc(5)). */
+struct mount_line {
+    unsigned long long id;
+    bool is_shared;     /* mount events propagate to its peers */
+    bool allows_others; /* It is a FUSE mount with allow_other. */
+    const char *type;
+    const char *path;   /* the mount point */
+    const char *source; /* the mounted device, or for FUSE the name that the program gives */
+    long user;          /* uid of the owner of a FUSE mount; otherwise -1 */
+    unsigned device[2]; /* major and minor number of st_dev, without a system call on the mount */
+};
 
 /* `mount` is valid during the call. A result other than 0 ends the list, and is returned. */
 typedef int mount_table_fn(void *arg, const struct mount_line *mount);
@@ -34,6 +46,9 @@ struct mount_place {
 
 /* The same after resolving `path`, which need not exist if it is absolute. */
 bool mount_table_locate(const char *path, struct mount_place *ret);
+
+/* Return whether /etc/fstab has an entry with this mount point. */
+bool mount_table_fstab_has(const char *mount_point);
 
 /* Return whether /etc/fstab expects a file system at or above `path` that is not mounted. Then
  * `ret` is its mount point. Only the parent of `path` needs to exist. */

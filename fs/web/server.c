@@ -13,7 +13,6 @@
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
-#include <mntent.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -82,14 +81,17 @@ static void admit(struct http_req *q)
 struct wanted {
     const char *path;
     dev_t device; /* result: st_dev of the topmost mount on that path; 0 when there is none */
+    bool allows_others;
 };
 
 static int find_device(void *arg, const struct mount_line *mount)
 {
     struct wanted *w = arg;
 
-    if (strcmp(mount->path, w->path) == 0)
+    if (strcmp(mount->path, w->path) == 0) {
         w->device = makedev(mount->device[0], mount->device[1]);
+        w->allows_others = mount->allows_others;
+    }
     return 0;
 }
 
@@ -103,18 +105,10 @@ static dev_t device_of(const char *mountpoint)
 
 static bool allows_others(const char *mountpoint)
 {
-    FILE *mounts = setmntent("/proc/self/mounts", "re");
-    char text[4 * WEB_PATH_BYTES];
-    struct mntent m;
-    bool allows = false;
+    struct wanted w = { .path = mountpoint };
 
-    if (mounts == NULL)
-        return false;
-    while (getmntent_r(mounts, &m, text, sizeof(text)) != NULL)
-        if (strcmp(m.mnt_dir, mountpoint) == 0)
-            allows = hasmntopt(&m, "allow_other") != NULL;
-    endmntent(mounts);
-    return allows;
+    (void)mount_point_each(find_device, &w);
+    return w.allows_others;
 }
 
 /* Sign-in is demanded by an option, or because other machines can reach the address. */

@@ -1,11 +1,10 @@
 /* Fuzz target: what people and other programs write: cluster.json, options of the metadata daemon,
- * redundancies, lines of /proc/self/mountinfo. The first byte says which; each argument of the
+ * redundancies. The first byte says which; each argument of the
  * daemon is a line. What is refused has a sentence, and what is taken prints as something that is
  * taken again. */
 #include "common/base/assert.h"
 #include "common/base/ec.h"
 #include "common/base/err.h"
-#include "common/base/mount_line.h"
 #include "common/cluster/json.h"
 #include "meta/daemon/options.h"
 #include "meta/model/redundancy.h"
@@ -58,7 +57,6 @@ static void redundancy(const char *text, size_t len)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct mount_line line;
     char *text;
 
     if (size < 1 || (text = malloc(size)) == NULL)
@@ -71,10 +69,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         break;
     case 1:
         redundancy(text, size - 1);
-        break;
-    case 2:
-        if (mount_line_parse(text, "fuse.vstackfs", &line))
-            VS_ASSERT(strlen(line.path) < size && strlen(line.source) < size);
         break;
     default:
         daemon_options(text);

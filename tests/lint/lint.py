@@ -30,7 +30,7 @@ LIBRARIES = {
     "libavcodec/": "libav", "libavutil/": "libav", "libswresample/": "libav",
     "seccomp": "seccomp", "linux/landlock": "seccomp",
     "fuse": "fuse", "gnutls/": "gnutls", "uthash": "uthash", "utf8proc": "utf8proc",
-    "uchardet/": "uchardet", "libheif/": "libheif",
+    "uchardet/": "uchardet", "libheif/": "libheif", "libmount/": "libmount", "expat": "expat",
 }
 # What a pure file may include from the system: no sockets, files, threads, clock.
 PURE_SYSTEM = {
@@ -45,7 +45,7 @@ PURE_CALLS = re.compile(
 # Words only; what they name may not be called. isa-l and OpenSSL are arithmetic here.
 PURE_MAY_INCLUDE = {"common/base/assert.h", "common/base/cleanup.h", "common/base/clock.h",
                     "ingest/cut/cutter.h"}
-PURE_LIBRARIES = {"isa-l", "openssl", "uthash"}
+PURE_LIBRARIES = {"isa-l", "openssl", "uthash", "utf8proc", "expat"}
 
 BANNED = {
     r"strcpy|strcat|sprintf|vsprintf|gets|atoi|atol|atoll|alloca|strtok|stpcpy":

@@ -5,7 +5,6 @@
 #include "fs/admin/setup/program.h"
 #include "fs/admin/setup/units.h"
 #include "fs/admin/support/command.h"
-#include <mntent.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,24 +15,7 @@
 #define ESCAPED_BYTES (4 * DISK_PATH_BYTES)
 #define LINES_BYTES   (ESCAPED_BYTES + 1024)
 
-bool fstab_has_mount_point(const char *path)
-{
-    FILE *table = setmntent(FSTAB_PATH, "re");
-    const size_t len = strlen(path);
-    const struct mntent *line;
-    bool is_found = false;
-
-    if (table == NULL)
-        return false;
-    while (!is_found && (line = getmntent(table)) != NULL) {
-        const char *dir = line->mnt_dir;
-
-        is_found = strncmp(dir, path, len) == 0 && dir[len + strspn(dir + len, "/")] == '\0';
-    }
-    endmntent(table);
-    return is_found;
-}
-
+/* Resolving UUID= may read the disk, so a child does it, which can be given up. */
 bool fstab_find_mount_point(const struct host_disk *d, char ret[DISK_PATH_BYTES])
 {
     const char *const argv[] = { "findmnt",  "--fstab",    "--json", "--output=TARGET",

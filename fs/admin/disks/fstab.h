@@ -8,7 +8,6 @@
 
 #define FSTAB_PATH "/etc/fstab"
 
-bool fstab_has_mount_point(const char *path);
 /* Find the mount point of the disk's file system, however its line names that. */
 bool fstab_find_mount_point(const struct host_disk *d, char ret[DISK_PATH_BYTES]);
 

@@ -40,7 +40,7 @@ static bool is_unused_path(const struct disk_list *list, const char *path)
     for (unsigned i = 0; i < list->count; i++)
         if (strcmp(list->disks[i].mount_point, path) == 0)
             return false;
-    return lstat(path, &st) < 0 && errno == ENOENT && !fstab_has_mount_point(path);
+    return lstat(path, &st) < 0 && errno == ENOENT && !mount_table_fstab_has(path);
 }
 
 static int choose_mount_point(const struct disk_list *list, struct host_disk *d, char *why)
@@ -64,7 +64,7 @@ static int choose_mount_point(const struct disk_list *list, struct host_disk *d,
 
 static bool is_mounted_at_boot(const struct host_disk *d)
 {
-    return fstab_has_mount_point(d->mount_point) ||
+    return mount_table_fstab_has(d->mount_point) ||
            unit_property_has(d->mount_point, "UnitFileState", "enabled");
 }
 

@@ -4,7 +4,6 @@
 #define VS_FS_MOUNT_POINT_MOUNT_POINT_H
 
 #include "common/base/err.h"
-#include "common/base/mount_line.h"
 #include "common/os/mount_table.h"
 #include <stdbool.h>
 #include <stddef.h>

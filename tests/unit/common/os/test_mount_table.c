@@ -1,5 +1,7 @@
 /* Lines of /proc/self/mountinfo, as proc(5) describes them. */
-#include "common/base/mount_line.h"
+#include "common/base/cleanup.h"
+#include "common/os/mount_table.h"
+#include "common/os/text_file.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,24 +11,35 @@
 #include <string.h>
 
 #include <cmocka.h>
+#include <errno.h>
+#include <sys/mman.h>
 
 #define FSTYPE "fuse.vstackfs"
 
-/* The path of a line, or "". */
-static const char *path_of(const char *line, char copy[8192])
-{
-    struct mount_line m;
+static char found_path[256], found_source[256];
+static struct mount_line found;
 
-    snprintf(copy, 8192, "%s", line);
-    return mount_line_parse(copy, FSTYPE, &m) ? m.path : "";
+static int keep(void *arg, const struct mount_line *mount)
+{
+    (void)arg;
+    found = *mount;
+    snprintf(found_path, sizeof(found_path), "%s", mount->path);
+    snprintf(found_source, sizeof(found_source), "%s", mount->source);
+    return 1;
 }
 
-#define CHECK(line, path)                                                                          \
-    do {                                                                                           \
-        char copy_[8192];                                                                          \
-                                                                                                   \
-        assert_string_equal(path_of(line, copy_), path);                                           \
-    } while (0)
+/* The path of the first mount of our type, or "". */
+static const char *path_of(const char *table)
+{
+    VS_AUTO_FD int fd = memfd_create("mountinfo", MFD_CLOEXEC);
+    char path[64];
+
+    assert_int_equal(fd_write_all(fd, table, strlen(table)), 0);
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    return mount_table_each(path, FSTYPE, keep, NULL) == 1 ? found_path : "";
+}
+
+#define CHECK(table, path) assert_string_equal(path_of(table), path)
 
 static void the_fifth_field_of_our_type_is_the_path(void **state)
 {
@@ -67,51 +80,27 @@ static void what_is_mounted_is_known_too(void **state)
           "/srv/a,b\\" },
         { "1 1 0:2 / /m rw - fuse.vstackfs /a\\012b\\043c\\040d rw\n", "/a\nb#c d" },
         { "1 1 0:2 / /m rw - fuse.vstackfs /d,user_id=7 rw\n", "/d,user_id=7" },
-        { "1 1 0:2 / /m rw - fuse.vstackfs /d", "/d" },
-        { "1 1 0:2 / /m rw - fuse.vstackfs ", "" },
+        { "1 1 0:2 / /m rw - fuse.vstackfs  rw\n", "" },
     };
 
     (void)state;
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
-        struct mount_line m;
-        char copy[256];
-
-        snprintf(copy, sizeof(copy), "%s", lines[i][0]);
-        assert_true(mount_line_parse(copy, FSTYPE, &m));
-        assert_string_equal(m.path, "/m");
-        assert_string_equal(m.source, lines[i][1]);
-        assert_int_equal(m.user, i == 0 ? 1000 : -1);
-        assert_int_equal(m.device[0], 0);
-        assert_int_equal(m.device[1], 2);
+        CHECK(lines[i][0], "/m");
+        assert_string_equal(found_source, lines[i][1]);
+        assert_int_equal(found.user, i == 0 ? 1000 : -1);
+        assert_int_equal(found.device[0], 0);
+        assert_int_equal(found.device[1], 2);
+        assert_false(found.is_shared || found.allows_others);
     }
+    CHECK("7 1 0:2 / /m rw shared:3 - fuse.vstackfs d rw,user_id=0,allow_other\n", "/m");
+    assert_true(found.id == 7 && found.is_shared && found.allows_others);
 }
 
-static void what_is_no_escape_stays(void **state)
+static void a_broken_line_hides_no_other_and_a_missing_table_is_an_error(void **state)
 {
     (void)state;
-    CHECK("36 35 0:52 / /a\\04 rw - fuse.vstackfs d rw\n", "/a\\04");
-    CHECK("36 35 0:52 / /a\\ rw - fuse.vstackfs d rw\n", "/a\\");
-    CHECK("36 35 0:52 / /a\\089 rw - fuse.vstackfs d rw\n", "/a\\089");
-    CHECK("36 35 0:52 / /a\\777 rw - fuse.vstackfs d rw\n", "/a\\777");
-    CHECK("36 35 0:52 / /a\\x41 rw - fuse.vstackfs d rw\n", "/a\\x41");
-}
-
-static void lines_cut_anywhere_name_nothing_wrong(void **state)
-{
-    static const char line[] = "36 35 0:52 / /mnt/my\\040films rw shared:1 - fuse.vstackfs /d rw\n";
-    char part[sizeof(line)], copy[8192];
-
-    (void)state;
-    for (size_t n = 0; n < sizeof(line); n++) {
-        const char *path;
-
-        memcpy(part, line, n);
-        part[n] = '\0';
-        path = path_of(part, copy);
-        assert_true(path[0] == '\0' || strcmp(path, "/mnt/my films") == 0);
-    }
-    CHECK(" - fuse.vstackfs x rw\n", "");
-    CHECK("36 35 0:52 - fuse.vstackfs x rw\n", "");
+    CHECK("36 35 0:52 - x\n1 1 0:2 / /m rw - fuse.vstackfs d rw\n", "/m");
+    assert_int_equal(mount_table_each("/proc/self/none", NULL, keep, NULL), -ENOENT);
 }
 
 int main(void)
@@ -121,8 +110,7 @@ int main(void)
         cmocka_unit_test(other_types_are_not_ours),
         cmocka_unit_test(escapes_are_put_back_into_bytes),
         cmocka_unit_test(what_is_mounted_is_known_too),
-        cmocka_unit_test(what_is_no_escape_stays),
-        cmocka_unit_test(lines_cut_anywhere_name_nothing_wrong),
+        cmocka_unit_test(a_broken_line_hides_no_other_and_a_missing_table_is_an_error),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
