@@ -1,51 +1,38 @@
-/* Base64: three bytes are four letters. Failure: a text that the writer would not have written is
- * refused, unused bits in its last letter included. */
+/* Base64, by OpenSSL. Its decoder is lenient, so each group of four letters is encoded again: a
+ * text that the writer would not have written is refused. */
 #include "common/base/base64.h"
 
-#include <errno.h>
-#include <string.h>
+#include "common/base/assert.h"
 
-static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+#include <errno.h>
+#include <limits.h>
+#include <openssl/evp.h>
+#include <string.h>
 
 void vs_base64(const uint8_t *bytes, size_t len, char *text)
 {
-    for (size_t i = 0; i < len; i += 3) {
-        uint32_t v = (uint32_t)bytes[i] << 16;
-
-        v |= i + 1 < len ? (uint32_t)bytes[i + 1] << 8 : 0;
-        v |= i + 2 < len ? bytes[i + 2] : 0;
-        *text++ = letters[v >> 18];
-        *text++ = letters[v >> 12 & 63];
-        *text++ = (char)(i + 1 < len ? letters[v >> 6 & 63] : '=');
-        *text++ = (char)(i + 2 < len ? letters[v & 63] : '=');
-    }
-    *text = '\0';
+    VS_ASSERT(len <= INT_MAX / 2);
+    (void)EVP_EncodeBlock((unsigned char *)text, bytes, (int)len);
 }
 
 int vs_base64_bytes(const char *text, uint8_t *bytes, size_t cap)
 {
-    size_t len = strlen(text), padding = 0, n = 0;
-    uint32_t v = 0;
+    size_t len = 0;
 
-    while (padding < 2 && padding < len && text[len - 1 - padding] == '=')
-        padding++;
-    if (len % 4 != 0 || len / 4 * 3 - padding > cap)
+    if (strlen(text) % 4 != 0)
         return -EINVAL;
-    for (size_t i = 0; i < len; i++) {
-        const char *at = i < len - padding ? strchr(letters, text[i]) : letters;
+    for (; *text != '\0'; text += 4) {
+        const size_t count = text[4] == '\0' ? 3 - (text[2] == '=') - (text[3] == '=') : 3;
+        char again[VS_BASE64_TEXT_BYTES(3)];
+        uint8_t group[3];
 
-        if (at == NULL)
+        if (count > cap - len || EVP_DecodeBlock(group, (const unsigned char *)text, 4) != 3)
             return -EINVAL;
-        v = v << 6 | (uint32_t)(at - letters);
-        if (i % 4 != 3)
-            continue;
-        for (unsigned k = 0; k < 3; k++, v <<= 8) {
-            if (n < len / 4 * 3 - padding)
-                bytes[n++] = (uint8_t)(v >> 16);
-            else if ((v >> 16 & 0xff) != 0)
-                return -EINVAL;
-        }
-        v = 0;
+        vs_base64(group, count, again);
+        if (memcmp(again, text, 4) != 0)
+            return -EINVAL;
+        memcpy(bytes + len, group, count);
+        len += count;
     }
-    return (int)n;
+    return (int)len;
 }
