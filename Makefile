@@ -52,7 +52,7 @@ PKG_LIBS   = $(eval PKG_LIBS := $$(shell $(PKG_CONFIG) --libs $(PACKAGES)))$(PKG
 
 ALL_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS = -pthread $(FLAGS_$(VARIANT)) -Wl,--as-needed $(LDFLAGS)
-ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lutf8proc -luchardet -lmount -lm
+ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lutf8proc -luchardet -lmount -lexpat -lm
 
 # ---- sources -----------------------------------------------------------------------------------
 
@@ -107,7 +107,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|d
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
 	@mkdir -p $(@D)
-	@$(PKG_CONFIG) --exists $(PACKAGES) libutf8proc uchardet mount || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
+	@$(PKG_CONFIG) --exists $(PACKAGES) libutf8proc uchardet mount expat || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
 	@packaging/libraries.sh $(PKG_CONFIG)
 	@echo '$(CC) $(ALL_CFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALL_CFLAGS)' >$@
 FORCE:

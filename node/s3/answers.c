@@ -4,6 +4,7 @@
 
 #include "common/base/decimal.h"
 #include "common/base/err.h"
+#include "node/s3/xml.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -40,14 +41,57 @@ static const struct {
     { "NotImplemented", S3_NO_CONDITIONS },
 };
 
-#define CODE_CHARS  "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-#define TOKEN_BYTES 1024
+#define CODE_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
-/* Copy the next error code. It goes to logs and terminals, so any other text is dropped. */
+/* ---- single elements ---- */
+
+struct lookup {
+    const char *path;
+    bool is_found, is_whole;
+    char text[S3_XML_TEXT_BYTES];
+};
+
+static bool is_at(const struct s3_xml_element *e, const char *path)
+{
+    return strcmp(e->path, path) == 0;
+}
+
+static void lookup_take(void *arg, const struct s3_xml_element *e)
+{
+    struct lookup *l = arg;
+
+    if (l->is_found || !is_at(e, l->path))
+        return;
+    l->is_found = true;
+    l->is_whole = e->is_whole;
+    snprintf(l->text, sizeof(l->text), "%s", e->text);
+}
+
+/* Find the first element with this path. Only the beginning of an error's body is kept, so the
+ * document need not be complete. */
+static void look_up(const char *xml, const char *path, struct lookup *ret)
+{
+    *ret = (struct lookup){ .path = path };
+    (void)s3_xml_each(xml, lookup_take, ret);
+}
+
+/* A code goes to logs and terminals, so any other text is dropped. */
+static void copy_code(const char *text, char code[S3_CODE_BYTES])
+{
+    const size_t len = strspn(text, CODE_CHARS);
+
+    code[0] = '\0';
+    if (text[len] == '\0' && len < S3_CODE_BYTES)
+        memcpy(code, text, len + 1);
+}
+
 static void take_code(const char *xml, char code[S3_CODE_BYTES])
 {
-    if (s3_tag(xml, "Code", code, S3_CODE_BYTES) == NULL || code[strspn(code, CODE_CHARS)] != '\0')
-        code[0] = '\0';
+    struct lookup l = { .is_whole = false };
+
+    if (xml[0] != '\0') /* A success has no such body, and needs no parser. */
+        look_up(xml, "/Error/Code", &l);
+    copy_code(l.is_whole ? l.text : "", code);
 }
 
 /* Garage and Backblaze B2 report a quota as AccessDenied; only the message differs. */
@@ -91,174 +135,166 @@ enum s3_verdict s3_judge(unsigned http_status, const char *body, char code[S3_CO
     }
 }
 
-/* Decode the character at *at, and advance beyond it. */
-static char next_xml_char(const char **at)
-{
-    static const struct {
-        const char *entity;
-        char plain;
-    } entities[] = { { "&quot;", '"' }, { "&#34;", '"' }, { "&apos;", '\'' }, { "&#39;", '\'' },
-                     { "&lt;", '<' },   { "&gt;", '>' },  { "&amp;", '&' } };
-
-    for (size_t i = 0; i < sizeof(entities) / sizeof(entities[0]); i++) {
-        const size_t len = strlen(entities[i].entity);
-
-        if (strncmp(*at, entities[i].entity, len) == 0) {
-            *at += len;
-            return entities[i].plain;
-        }
-    }
-    return *(*at)++;
-}
-
 void s3_message(const char *body, char text[S3_MESSAGE_BYTES])
 {
-    static const char tag[] = "<Message>";
-    const char *at = strstr(body, tag);
-    size_t len = 0;
+    struct lookup l;
 
-    at = at != NULL ? at + strlen(tag) : "";
-    while (*at != '\0' && *at != '<' && len < S3_MESSAGE_BYTES - 1) {
-        const char c = next_xml_char(&at);
+    look_up(body, "/Error/Message", &l);
+    snprintf(text, S3_MESSAGE_BYTES, "%.*s", S3_MESSAGE_BYTES - 1, l.text);
+    for (char *c = text; *c != '\0'; c++)
+        if (*c < ' ' || *c > '~')
+            *c = '?';
+}
 
-        text[len++] = c;
-        if (c < ' ' || c > '~')
-            text[len - 1] = '?';
+bool s3_is_versioned(const char *xml)
+{
+    struct lookup l;
+
+    look_up(xml, "/VersioningConfiguration/Status", &l);
+    return strcmp(l.text, "Enabled") == 0;
+}
+
+/* ---- listings ---- */
+
+#define PAGE "/ListBucketResult"
+
+struct page_reader {
+    s3_object_fn *fn; /* NULL while the page is checked */
+    void *arg;
+    bool is_corrupt, has_end, has_more;
+    struct s3_listed object;
+    bool has_size;
+    char name[S3_XML_TEXT_BYTES];
+};
+
+static void page_end_object(struct page_reader *p)
+{
+    if (p->object.name == NULL || !p->has_size)
+        p->is_corrupt = true;
+    else if (p->fn != NULL && !p->fn(p->arg, &p->object))
+        p->fn = NULL;
+    p->object = (struct s3_listed){ .name = NULL };
+    p->has_size = false;
+}
+
+static void page_take(void *arg, const struct s3_xml_element *e)
+{
+    struct page_reader *p = arg;
+    const char *text = e->text;
+
+    if (is_at(e, PAGE "/IsTruncated")) {
+        p->has_more = strcmp(text, "true") == 0;
+        p->has_end = p->has_more || strcmp(text, "false") == 0;
+    } else if (is_at(e, PAGE "/Contents/Key") && e->is_whole) {
+        snprintf(p->name, sizeof(p->name), "%s", text);
+        p->object.name = p->name;
+    } else if (is_at(e, PAGE "/Contents/Size")) {
+        p->has_size = vs_decimal(&text, UINT64_MAX, &p->object.bytes) >= 0 && *text == '\0';
+    } else if (is_at(e, PAGE "/Contents/StorageClass")) {
+        p->object.is_archived = strcmp(text, "GLACIER") == 0 || strcmp(text, "DEEP_ARCHIVE") == 0;
+    } else if (is_at(e, PAGE "/Contents")) {
+        page_end_object(p);
     }
-    text[len] = '\0';
 }
 
-const char *s3_tag(const char *xml, const char *tag, char *text, size_t cap)
+int s3_page_each(const char *xml, s3_object_fn *fn, void *arg)
 {
-    size_t tag_len = strlen(tag), len;
+    struct page_reader checked = { .fn = NULL }, p = { .fn = fn, .arg = arg };
 
-    for (const char *at = strchr(xml, '<'); at != NULL; at = strchr(at + 1, '<')) {
-        if (strncmp(at + 1, tag, tag_len) != 0 || at[1 + tag_len] != '>')
-            continue;
-        at += tag_len + 2;
-        len = strcspn(at, "<");
-        if (len >= cap || at[len] != '<' || at[len + 1] != '/')
-            return NULL;
-        memcpy(text, at, len);
-        text[len] = '\0';
-        return at + len;
-    }
-    return NULL;
-}
-
-int s3_page_begin(struct s3_page *p, const char *xml)
-{
-    char more[8];
-
-    if (strstr(xml, "<ListBucketResult") == NULL ||
-        s3_tag(xml, "IsTruncated", more, sizeof(more)) == NULL)
+    if (s3_xml_each(xml, page_take, &checked) < 0 || checked.is_corrupt || !checked.has_end)
         return -VS_ECORRUPT;
-    *p = (struct s3_page){ .at = xml, .more = strcmp(more, "true") == 0 };
-    return p->more || strcmp(more, "false") == 0 ? 0 : -VS_ECORRUPT;
-}
-
-int s3_page_next(struct s3_page *p, char *name, size_t cap, uint64_t *ret_bytes)
-{
-    const char *from = strstr(p->at, "<Contents>"), *end, *pos = NULL;
-    char size[24], class[16];
-
-    if (from == NULL)
-        return 0;
-    end = strstr(from, "</Contents>");
-    if (end == NULL)
-        return -VS_ECORRUPT;
-    pos = s3_tag(from, "Key", name, cap);
-    if (pos == NULL || pos > end)
-        return -VS_ECORRUPT;
-    pos = s3_tag(from, "Size", size, sizeof(size));
-    if (pos == NULL || pos > end)
-        return -VS_ECORRUPT;
-    pos = size;
-    if (vs_decimal(&pos, UINT64_MAX, ret_bytes) < 0 || *pos != '\0')
-        return -VS_ECORRUPT;
-    pos = memmem(from, (size_t)(end - from), "<StorageClass>", strlen("<StorageClass>"));
-    p->is_archive_class = pos != NULL &&
-                          s3_tag(pos, "StorageClass", class, sizeof(class)) != NULL &&
-                          (strcmp(class, "GLACIER") == 0 || strcmp(class, "DEEP_ARCHIVE") == 0);
-    p->at = end;
-    return 1;
-}
-
-/* Read one character of XML text, which may be an entity, and advance *pos. */
-static char take_xml_char(const char **pos)
-{
-    static const struct {
-        const char *text;
-        char c;
-    } entities[] = { { "&amp;", '&' }, { "&lt;", '<' },    { "&gt;", '>' },  { "&quot;", '"' },
-                     { "&#34;", '"' }, { "&apos;", '\'' }, { "&#39;", '\'' } };
-
-    for (size_t i = 0; i < sizeof(entities) / sizeof(entities[0]); i++) {
-        if (strncmp(*pos, entities[i].text, strlen(entities[i].text)) == 0) {
-            *pos += strlen(entities[i].text);
-            return entities[i].c;
-        }
-    }
-    return *(*pos)++;
+    return s3_xml_each(xml, page_take, &p) < 0 ? -VS_ECORRUPT : p.has_more;
 }
 
 bool s3_page_token(const char *xml, char *query, size_t cap)
 {
-    char token[TOKEN_BYTES];
+    struct lookup l;
     size_t len = 0;
 
-    if (s3_tag(xml, "NextContinuationToken", token, sizeof(token)) == NULL)
-        return false;
-    for (const char *pos = token; *pos != '\0';) {
-        char c = take_xml_char(&pos);
-
+    look_up(xml, PAGE "/NextContinuationToken", &l);
+    for (const char *c = l.text; l.is_whole && *c != '\0'; c++) {
         if (len + sizeof("%00") > cap)
             return false;
         len += (size_t)snprintf(query + len, cap - len,
-                                strchr(CODE_CHARS "~", c) != NULL ? "%c" : "%%%02X", (uint8_t)c);
+                                strchr(CODE_CHARS "~", *c) != NULL ? "%c" : "%%%02X", (uint8_t)*c);
     }
     return len > 0;
 }
 
-/* Find `text` between two positions. */
-static const char *find_in(const char *from, const char *end, const char *text)
+/* ---- deletions ---- */
+
+struct deletion_reader {
+    const char *name;
+    char *ret_code;
+    bool is_result, is_kept;
+    bool is_ours; /* This and `code` belong to the current error. */
+    char code[S3_CODE_BYTES];
+};
+
+static void deletion_take(void *arg, const struct s3_xml_element *e)
 {
-    return memmem(from, (size_t)(end - from), text, strlen(text));
+    struct deletion_reader *d = arg;
+
+    if (is_at(e, "/DeleteResult/Error/Key")) {
+        d->is_ours = strcmp(e->text, d->name) == 0;
+    } else if (is_at(e, "/DeleteResult/Error/Code")) {
+        copy_code(e->text, d->code);
+    } else if (is_at(e, "/DeleteResult/Error")) {
+        if (d->is_ours) {
+            d->is_kept = true;
+            copy_code(d->code, d->ret_code);
+        }
+        d->is_ours = false;
+        d->code[0] = '\0';
+    } else if (is_at(e, "/DeleteResult")) {
+        d->is_result = true;
+    }
 }
 
 bool s3_kept(const char *xml, const char *name, char code[S3_CODE_BYTES])
 {
-    size_t len = strlen(name);
+    struct deletion_reader d = { .name = name, .ret_code = code };
 
-    if (strstr(xml, "<DeleteResult") == NULL) { /* an error with status 200, or a proxy's page */
-        take_code(xml, code);
-        return true;
-    }
-    for (const char *e = strstr(xml, "<Error>"); e != NULL; e = strstr(e + 1, "<Error>")) {
-        const char *end = strstr(e, "</Error>");
-        const char *at = find_in(e, end != NULL ? end : e + strlen(e), name);
+    if (s3_xml_each(xml, deletion_take, &d) == 0 && d.is_result)
+        return d.is_kept;
+    take_code(xml, code); /* It is an error with status 200, or a proxy's page. */
+    return true;
+}
 
-        if (at != NULL && at[len] == '<') {
-            take_code(e, code);
-            return true;
-        }
+/* ---- lifecycle rules ---- */
+
+#define RULE "/LifecycleConfiguration/Rule"
+
+struct rule_reader {
+    const char *prefix;
+    bool has_match;
+    bool is_enabled, expires_versions, is_for_others; /* of the current rule */
+};
+
+static void rule_take(void *arg, const struct s3_xml_element *e)
+{
+    struct rule_reader *r = arg;
+    const char *name = strrchr(e->path, '/');
+    const bool covers_prefix = strncmp(e->text, r->prefix, strlen(e->text)) == 0;
+
+    if (strncmp(e->path, RULE, strlen(RULE)) != 0)
+        return;
+    if (is_at(e, RULE "/Status")) {
+        r->is_enabled = strcmp(e->text, "Enabled") == 0;
+    } else if (is_at(e, RULE "/NoncurrentVersionExpiration")) {
+        r->expires_versions = true;
+    } else if (strcmp(name, "/Tag") == 0 || (strcmp(name, "/Prefix") == 0 && !covers_prefix)) {
+        r->is_for_others = true;
+    } else if (is_at(e, RULE)) {
+        const bool matches = r->is_enabled && r->expires_versions && !r->is_for_others;
+
+        *r = (struct rule_reader){ .prefix = r->prefix, .has_match = r->has_match || matches };
     }
-    return false;
 }
 
 bool s3_expires_versions(const char *xml, const char *prefix)
 {
-    const char *end;
+    struct rule_reader r = { .prefix = prefix };
 
-    for (const char *rule = strstr(xml, "<Rule>");
-         rule != NULL && (end = strstr(rule, "</Rule>")) != NULL; rule = strstr(end, "<Rule>")) {
-        const char *only = find_in(rule, end, "<Prefix>");
-
-        only = only != NULL ? only + strlen("<Prefix>") : "";
-        if (find_in(rule, end, "<Status>Enabled<") != NULL &&
-            find_in(rule, end, "<NoncurrentVersionExpiration>") != NULL &&
-            find_in(rule, end, "<Tag>") == NULL && strncmp(only, prefix, strcspn(only, "<")) == 0)
-            return true;
-    }
-    return false;
+    return s3_xml_each(xml, rule_take, &r) == 0 && r.has_match;
 }

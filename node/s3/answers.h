@@ -46,20 +46,17 @@ enum s3_verdict s3_judge(unsigned http_status, const char *body, char code[S3_CO
  * It goes to logs and terminals, so anything but printable ASCII becomes a question mark. */
 void s3_message(const char *body, char text[S3_MESSAGE_BYTES]);
 
-/* Copy the text between the next <tag> and </tag> at or after `xml`. Returns the position behind
- * it, or NULL if there is none or it does not fit. */
-const char *s3_tag(const char *xml, const char *tag, char *text, size_t cap);
-
-struct s3_page {
-    const char *at; /* position in the answer */
-    bool more;      /* whether the listing has more pages */
-    /* The last object has a storage class that most servers cannot read without a restore. */
-    bool is_archive_class;
+struct s3_listed {
+    const char *name; /* the whole name */
+    uint64_t bytes;
+    bool is_archived; /* Most servers cannot read its storage class without a restore. */
 };
-/* Begin with the answer to a list request. -VS_ECORRUPT: it is no listing. */
-int s3_page_begin(struct s3_page *p, const char *xml);
-/* Read the next object: its whole name and its length. Returns 1, 0 at the end, or -VS_ECORRUPT. */
-int s3_page_next(struct s3_page *p, char *name, size_t cap, uint64_t *ret_bytes);
+typedef bool s3_object_fn(void *arg, const struct s3_listed *object);
+
+/* Call `fn` for each object in the answer to a list request, until it returns false. Returns 1 if
+ * the listing has more pages, and otherwise 0. -VS_ECORRUPT: it is no complete page, and `fn` was
+ * not called. */
+int s3_page_each(const char *xml, s3_object_fn *fn, void *arg);
 
 /* Copy the continuation token of a listing, percent-encoded for a query. False: there is none, or
  * it does not fit. */
@@ -68,6 +65,9 @@ bool s3_page_token(const char *xml, char *query, size_t cap);
 /* Say whether the response to DeleteObjects leaves this object undeleted. If so, `code` is the
  * error code, or "". */
 bool s3_kept(const char *xml, const char *name, char code[S3_CODE_BYTES]);
+
+/* Say whether a versioning configuration is enabled. */
+bool s3_is_versioned(const char *xml);
 
 /* Say whether a lifecycle configuration expires the noncurrent versions of all objects whose names
  * begin with `prefix`. */

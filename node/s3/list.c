@@ -15,7 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAME_BYTES      1100 /* the longest name that a server allows has 1024 */
 /* Pages without a fragment cover deleted objects; this many mean that the server is in a loop. */
 #define EMPTY_PAGES_MAX 100000
 
@@ -42,40 +41,51 @@ static bool follow_token(struct s3_walk *w)
     return ++w->empty_pages < EMPTY_PAGES_MAX;
 }
 
+struct page_progress {
+    struct s3_walk *walk;
+    bool has_own, is_unordered, is_stopped;
+};
+
+static bool take_object(void *arg, const struct s3_listed *object)
+{
+    struct page_progress *page = arg;
+    struct s3_walk *w = page->walk;
+    const char *own = strrchr(object->name, '/');
+    struct frag_key key;
+
+    if (s3_name_from_text(own != NULL ? own + 1 : object->name, &key) < 0)
+        return true;
+    page->is_unordered = frag_key_cmp(&key, &w->after) <= 0;
+    if (page->is_unordered)
+        return false;
+    s3_survey_listed(w, &key, object->bytes);
+    w->after = key;
+    page->has_own = true;
+    w->token[0] = '\0';
+    w->empty_pages = 0;
+    if (object->is_archived)
+        sample_archived(w, &key);
+    page->is_stopped = w->each != NULL && !w->each(w, &key, object->bytes);
+    return !page->is_stopped;
+}
+
 /* Hand the objects of a page to the owner. Returns 1 if another page must follow. */
 static int walk_take(struct s3_walk *w)
 {
-    char name[NAME_BYTES], *own;
-    struct s3_page page;
-    struct frag_key key;
-    uint64_t bytes;
-    bool has_own = false;
-    int r;
+    struct page_progress page = { .walk = w };
+    int more;
 
     w->xml[w->call.req.body_bytes] = '\0'; /* `body_cap` leaves room for this NUL. */
-    if (s3_page_begin(&page, w->xml) < 0)
+    more = s3_page_each(w->xml, take_object, &page);
+    if (more < 0 || page.is_unordered)
         return -VS_EDOWN;
-    while ((r = s3_page_next(&page, name, sizeof(name), &bytes)) == 1) {
-        own = strrchr(name, '/');
-        if (s3_name_from_text(own != NULL ? own + 1 : name, &key) < 0)
-            continue;
-        if (frag_key_cmp(&key, &w->after) <= 0)
-            return -VS_EDOWN;
-        s3_survey_listed(w, &key, bytes);
-        w->after = key;
-        has_own = true;
-        w->token[0] = '\0';
-        w->empty_pages = 0;
-        if (page.is_archive_class)
-            sample_archived(w, &key);
-        if (w->each != NULL && !w->each(w, &key, bytes))
-            return 0;
-    }
-    if (r < 0 || (page.more && !has_own && !follow_token(w)))
+    if (page.is_stopped)
+        return 0;
+    if (more && !page.has_own && !follow_token(w))
         return -VS_EDOWN;
-    if (!page.more)
+    if (!more)
         s3_survey_listed(w, NULL, 0);
-    return page.more;
+    return more;
 }
 
 static void archived_checked(struct s3_read *r)

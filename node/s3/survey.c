@@ -178,7 +178,7 @@ static void versioning_answered(struct s3_call *c)
     w->xml[c->status == 0 ? c->req.body_bytes : 0] = '\0';
     pthread_mutex_lock(&s->lock);
     if (c->status == 0)
-        s->is_versioned = strstr(w->xml, "<Status>Enabled<") != NULL;
+        s->is_versioned = s3_is_versioned(w->xml);
     is_versioned = s->is_versioned;
     pthread_mutex_unlock(&s->lock);
     if (is_versioned)

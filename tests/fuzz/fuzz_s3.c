@@ -10,17 +10,11 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void one_page(const char *text)
+static bool one_object(void *arg, const struct s3_listed *object)
 {
-    struct s3_page p;
-    uint64_t bytes;
-    char name[64];
-    size_t n = 0;
-
-    if (s3_page_begin(&p, text) < 0)
-        return;
-    while (s3_page_next(&p, name, sizeof(name), &bytes) == 1)
-        VS_ASSERT(++n <= strlen(text) && strlen(name) < sizeof(name));
+    (void)arg;
+    VS_ASSERT(strlen(object->name) < FUZZ_TEXT_BYTES_MAX);
+    return true;
 }
 
 static void one_about(const char *text)
@@ -72,7 +66,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     text[size - 1] = '\0';
     switch ((uint8_t)(data[0] - '0') % 7) {
     case 0:
-        one_page(text);
+        (void)s3_page_each(text, one_object, NULL);
+        s3_message(text, why);
         break;
     case 1:
         one_about(text);

@@ -16,7 +16,7 @@ packages() {
 build gcc libc6-dev make pkg-config
 build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev libisal-dev
 build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev libuchardet-dev uthash-dev
-build libavformat-dev libavcodec-dev libavutil-dev libheif-dev libmount-dev
+build libavformat-dev libavcodec-dev libavutil-dev libheif-dev libmount-dev libexpat1-dev
 demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs fdisk xfsprogs btrfs-progs
 test  ffmpeg mpv vlc-bin vlc-plugin-base

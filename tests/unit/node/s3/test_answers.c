@@ -69,25 +69,34 @@ static void the_code_of_an_answer_decides_then_its_status(void **state)
     "</Key><LastModified>2026-01-01T00:00:00.000Z</LastModified><ETag>&quot;"                      \
     "x&quot;</ETag><Size>" size "</Size><StorageClass>STANDARD</StorageClass></Contents>"
 
+#define LISTED_BYTES 64
+
+static bool note_object(void *arg, const struct s3_listed *object)
+{
+    char *listed = arg;
+    const size_t len = strlen(listed);
+
+    snprintf(listed + len, LISTED_BYTES - len, "%s=%u ", object->name, (unsigned)object->bytes);
+    return object->bytes > 0;
+}
+
+static void assert_page(const char *xml, int result, const char *expected)
+{
+    char listed[LISTED_BYTES] = "";
+
+    assert_int_equal(s3_page_each(xml, note_object, listed), result);
+    assert_string_equal(listed, expected);
+}
+
 static void a_page_has_names_and_lengths(void **state)
 {
-    struct s3_page p;
-    uint64_t bytes;
-    char name[64];
-
     (void)state;
-    assert_int_equal(s3_page_begin(&p, LIST("true", OBJECT("a/1", "7") OBJECT("a/2", "0"))), 0);
-    assert_true(p.more);
-    assert_int_equal(s3_page_next(&p, name, sizeof(name), &bytes), 1);
-    assert_string_equal(name, "a/1");
-    assert_int_equal(bytes, 7);
-    assert_int_equal(s3_page_next(&p, name, sizeof(name), &bytes), 1);
-    assert_string_equal(name, "a/2");
-    assert_int_equal(bytes, 0);
-    assert_int_equal(s3_page_next(&p, name, sizeof(name), &bytes), 0);
-    assert_int_equal(s3_page_begin(&p, LIST("false", "")), 0);
-    assert_false(p.more);
-    assert_int_equal(s3_page_next(&p, name, sizeof(name), &bytes), 0);
+    assert_page(LIST("true", OBJECT("a/1", "7") OBJECT("a/2", "0") OBJECT("a/3", "1")), 1,
+                "a/1=7 a/2=0 ");
+    assert_page("\n " LIST("false", ""), 0, "");
+    assert_page(LIST("false", "\n<Contents >\n<Size>1</Size><Key>a&#x2F;<![CDATA[<]]></Key>"
+                              "</Contents><!-- " OBJECT("b", "1") " -->"),
+                0, "a/<=1 ");
 }
 
 static void what_is_no_listing_is_never_an_empty_one(void **state)
@@ -96,26 +105,23 @@ static void what_is_no_listing_is_never_an_empty_one(void **state)
         "",
         "<html>welcome</html>",
         "<ListBucketResult></ListBucketResult>",
+        "<ListBucketResult><IsTruncated>false</IsTruncated>" OBJECT("a", "1"),
+        "<!DOCTYPE a><ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>",
         LIST("maybe", ""),
-    };
-    static const char *const bad_object[] = {
         LIST("false", "<Contents><Key>a</Key><Size>1</Size>"),
-        LIST("false", "<Contents><Size>1</Size></Contents>" OBJECT("a", "1")),
+        LIST("false", OBJECT("a", "1") "<Contents><Size>1</Size></Contents>"),
         LIST("false", OBJECT("a", "-1")),
         LIST("false", OBJECT("a", "18446744073709551616")),
-        LIST("false", OBJECT("a-name-that-is-longer-than-its-room", "1")),
     };
-    struct s3_page p;
-    uint64_t bytes;
-    char name[16];
+    char xml[4096];
 
     (void)state;
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
-        assert_int_equal(s3_page_begin(&p, bad[i]), -VS_ECORRUPT);
-    for (size_t i = 0; i < sizeof(bad_object) / sizeof(bad_object[0]); i++) {
-        assert_int_equal(s3_page_begin(&p, bad_object[i]), 0);
-        assert_int_equal(s3_page_next(&p, name, sizeof(name), &bytes), -VS_ECORRUPT);
-    }
+        assert_page(bad[i], -VS_ECORRUPT, "");
+    snprintf(xml, sizeof(xml), LIST("false", OBJECT("%02000d", "1")), 0);
+    assert_page(xml, -VS_ECORRUPT, "");
+    snprintf(xml, sizeof(xml), LIST("false", "<a%0300d/>"), 0);
+    assert_page(xml, -VS_ECORRUPT, "");
 }
 
 static void only_an_error_names_what_was_kept(void **state)
@@ -131,6 +137,7 @@ static void only_an_error_names_what_was_kept(void **state)
     assert_string_equal(code, "InternalError");
     assert_false(s3_kept(xml, "a/3", code));
     assert_false(s3_kept(xml, "a/", code));
+    assert_true(s3_kept("<DeleteResult><Error><Key>a/2", "a/1", code));
     assert_true(s3_kept("<html>maintenance</html>", "a/1", code));
     assert_true(s3_kept("<Error><Code>\033[2J</Code></Error>", "a/1", code));
     assert_string_equal(code, "");
@@ -138,7 +145,8 @@ static void only_an_error_names_what_was_kept(void **state)
 
 static void a_token_is_encoded_for_a_query_or_refused(void **state)
 {
-    static const char xml[] = "<NextContinuationToken>a+/=&amp;~</NextContinuationToken>";
+    static const char xml[] =
+        LIST("true", "<NextContinuationToken>a+/=&amp;~</NextContinuationToken>");
     char query[32];
 
     (void)state;
@@ -151,24 +159,30 @@ static void a_token_is_encoded_for_a_query_or_refused(void **state)
 #define RULE(status, filter, action) "<Rule><Status>" status "</Status>" filter action "</Rule>"
 #define EXPIRE                       "<NoncurrentVersionExpiration>1</NoncurrentVersionExpiration>"
 
+static bool expires(const char *rules)
+{
+    char xml[512];
+
+    snprintf(xml, sizeof(xml), "<LifecycleConfiguration>%s</LifecycleConfiguration>", rules);
+    return s3_expires_versions(xml, "a/chunk/");
+}
+
 static void only_an_enabled_rule_for_our_prefix_expires_versions(void **state)
 {
     (void)state;
-    assert_true(s3_expires_versions(RULE("Enabled", "<Filter/>", EXPIRE), "a/chunk/"));
-    assert_true(s3_expires_versions(
-        RULE("Enabled", "", "") RULE("Enabled", "<Prefix>a/</Prefix>", EXPIRE), "a/chunk/"));
-    assert_false(s3_expires_versions(RULE("Enabled", "<Prefix>b/</Prefix>", EXPIRE), "a/chunk/"));
-    assert_false(s3_expires_versions(RULE("Enabled", "<Tag>t</Tag>", EXPIRE), "a/chunk/"));
-    assert_false(
-        s3_expires_versions(RULE("Enabled", "", "") RULE("Disabled", "", EXPIRE), "a/chunk/"));
+    assert_true(expires(RULE("Enabled", "<Filter/>", EXPIRE)));
+    assert_true(expires(RULE("Enabled", "", "") RULE("Enabled", "<Prefix>a/</Prefix>", EXPIRE)));
+    assert_false(expires(RULE("Enabled", "<Prefix>b/</Prefix>", EXPIRE)));
+    assert_false(expires(RULE("Enabled", "<Tag>t</Tag>", EXPIRE)));
+    assert_false(expires(RULE("Enabled", "", "") RULE("Disabled", "", EXPIRE)));
 }
 
 static void the_message_of_a_server_is_printable_and_bounded(void **state)
 {
-    char text[S3_MESSAGE_BYTES], endless[2 * S3_MESSAGE_BYTES] = "<Message>";
+    char text[S3_MESSAGE_BYTES], endless[2 * S3_MESSAGE_BYTES] = "<Error><Message>";
 
     (void)state;
-    s3_message("<Error><Message>Send &quot;x&quot; &amp;&b\033[2J\n</Message></Error>", text);
+    s3_message("<Error><Message>Send &quot;x&quot; &amp;&#38;b\177[2J\n</Message></Error>", text);
     assert_string_equal(text, "Send \"x\" &&b?[2J?");
     s3_message("<Error><Code>SlowDown</Code></Error>", text);
     assert_string_equal(text, "");
