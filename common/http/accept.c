@@ -13,14 +13,12 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "common/http/head.h"
 #include "common/http/linger.h"
 #include "common/os/thread.h"
 
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -230,40 +228,23 @@ static void accept_waiting(struct http_accept *a)
 
 /* ---- the first bytes of a connection ---- */
 
-/* Answer a connection whose first bytes are no HTTP request. */
-static void answer_fault(struct http_accept *a, struct http_conn *c, int status, const char *why)
+/* The library would let such a client wait, or close the connection without a word. */
+static void refuse_other_scheme(struct http_accept *a, struct http_conn *c)
 {
-    const char *line = status == 505   ? "505 HTTP Version Not Supported"
-                       : status == 413 ? "413 Content Too Large"
-                                       : "400 Bad Request";
-    char body[HTTP_SAY_BYTES_MAX / 2];
+    const char *body = "{\"error\":\"This port has no TLS; use http://.\",\"code\":\"http\"}\n";
 
-    snprintf(body, sizeof(body), "{\"error\":\"%s\",\"code\":\"%s\"}\n", why,
-             why == http_head_why_length ? "length" : "http");
-    answer(a, release_conn(a, c), line, "", body);
-}
-
-/* Check the first bytes of a connection, as http_head_check() does. With TLS they must begin a
- * handshake (RFC 8446, 5.1), and the library checks everything else. */
-static int check_first(const struct http_accept *a, const struct http_conn *c, const char *first,
-                       size_t len, const char **ret_why)
-{
-    if (a->config.on_plain == NULL)
-        return http_head_check(first, len, ret_why);
-    if (first[0] == TLS_HANDSHAKE)
-        return 0;
-    a->config.on_plain(a->config.arg, c->fd);
-    *ret_why = "This port accepts only HTTPS; use https://.";
-    return 400;
+    if (a->config.on_plain != NULL) {
+        a->config.on_plain(a->config.arg, c->fd);
+        body = "{\"error\":\"This port accepts only HTTPS; use https://.\",\"code\":\"http\"}\n";
+    }
+    answer(a, release_conn(a, c), "400 Bad Request", "", body);
 }
 
 static void read_first_bytes(struct http_accept *a, struct http_conn *c)
 {
     char first[HTTP_PEEK_BYTES];
-    int status;
     ssize_t n = recv(c->fd, first, sizeof(first), MSG_PEEK | MSG_DONTWAIT);
     int64_t deadline_ns = vs_now_ns(a->config.conns->clock) + a->config.head_ns;
-    const char *why;
 
     if (n < 0 && (errno == EAGAIN || errno == EINTR))
         return;
@@ -271,9 +252,8 @@ static void read_first_bytes(struct http_accept *a, struct http_conn *c)
         close(release_conn(a, c));
         return;
     }
-    status = check_first(a, c, first, (size_t)n, &why);
-    if (status != 0) {
-        answer_fault(a, c, status, why);
+    if ((first[0] == TLS_HANDSHAKE) != (a->config.on_plain != NULL)) { /* RFC 8446, 5.1 */
+        refuse_other_scheme(a, c);
         return;
     }
     if (!http_conn_enter(c, HTTP_HEAD_READ, deadline_ns)) {

@@ -1,14 +1,14 @@
 /* accept: the thread that accepts connections, waits for their first bytes, and hands them to
  * one of two pools, chosen by these bytes. For this folder only.
  *
- * First bytes that cannot be the head of a request (common/http/head.h) are answered here.
+ * Plain HTTP on a port with TLS is answered here, and so is TLS on a port without.
  *
  * A connection that sends nothing costs a descriptor and forty bytes here, nothing in a pool.
  *
  * libmicrohttpd can accept connections itself, but worse than this thread. At its limit of
- * connections, or without descriptors, it lets clients wait instead of answering 503. It answers
- * bytes that are no request with a page of HTML, or not at all. And a connection stays with the
- * thread that accepted it: beside 100 readers half of the pings took 5 ms and more, instead of 0.7.
+ * connections, or without descriptors, it lets clients wait instead of answering 503. And a
+ * connection stays with the thread that accepted it: beside 100 readers half of the pings took 5 ms
+ * and more, instead of 0.7.
  *
  * Threads: one of its own. `hand_over` runs on it. */
 #ifndef VS_COMMON_HTTP_ACCEPT_H
@@ -16,7 +16,7 @@
 
 #include "common/http/conns.h"
 
-/* number of bytes that are checked; of a longer head only the beginning is */
+/* number of bytes that `hand_over` sees */
 #define HTTP_PEEK_BYTES 4096
 
 struct http_accept;

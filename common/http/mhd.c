@@ -15,7 +15,7 @@
 #include "common/base/hex.h"
 #include "common/crypt/cpu_aes.h"
 #include "common/http/certificate.h"
-#include "common/http/head.h"
+#include "common/http/host.h"
 #include "common/http/impl.h"
 #include "common/http/listen.h"
 #include "common/os/memory_size.h"
@@ -181,7 +181,7 @@ static bool is_quick(const struct http_server *s, const char *first, size_t len)
         return false;
     path++;
     left = len - (size_t)(path - first);
-    skip = http_head_authority_bytes(path, left);
+    skip = http_host_prefix_bytes(path, left);
     path += skip;
     left -= skip;
     for (unsigned i = 0; i < s->config.route_count; i++) {

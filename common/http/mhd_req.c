@@ -8,7 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/http/cluster_format.h"
-#include "common/http/head.h"
+#include "common/http/host.h"
 #include "common/http/impl.h"
 
 #include <microhttpd.h>
@@ -123,7 +123,8 @@ static bool body_allowed(struct http_req *q, bool announced)
     uint32_t max = q->route->body_bytes_max;
 
     if (q->body_bytes == SIZE_MAX || (max > 0 && !announced)) {
-        http_reply_error(q, 400, "length", "%s", http_head_why_length);
+        http_reply_error(q, 400, "length",
+                         "Send exactly one Content-Length header and no Transfer-Encoding.");
         return false;
     }
     if (max == 0 && q->body_bytes > 0) {
@@ -139,12 +140,12 @@ static bool body_allowed(struct http_req *q, bool announced)
 }
 
 /* Check that there is at most one header Host, in a valid form (RFC 9112, 3.2). Otherwise reply and
- * return false. A request in HTTP/1.1 without a Host was refused before. */
+ * return false. A request in HTTP/1.1 without a Host was refused by the library. */
 static bool host_allowed(struct http_req *q)
 {
     const char *host = http_req_header(q, MHD_HTTP_HEADER_HOST);
 
-    if (header_count(q, MHD_HTTP_HEADER_HOST) <= 1 && (host == NULL || http_head_is_host(host)))
+    if (header_count(q, MHD_HTTP_HEADER_HOST) <= 1 && (host == NULL || http_host_is_valid(host)))
         return true;
     http_reply_error(q, 400, "host", "Send the Host header once, as HOST or HOST:PORT.");
     return false;
@@ -200,7 +201,7 @@ static bool conditions_allowed(struct http_req *q)
  * none. */
 static bool route_take(struct http_req *q, const char *target)
 {
-    const char *path = target + http_head_authority_bytes(target, strlen(target));
+    const char *path = target + http_host_prefix_bytes(target, strlen(target));
     unsigned allowed;
 
     if (q->method == 0) {

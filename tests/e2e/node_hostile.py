@@ -130,9 +130,9 @@ ROWS = [
     ("chunked", put(GOOD_SHA, "Transfer-Encoding: chunked", length=False,
                     body=b"5\r\nabcde\r\n0\r\n\r\n"), [400], True),
     ("length and chunked", put(GOOD_SHA, "Content-Length: 5", "Transfer-Encoding: chunked", length=False,
-                               body=b"5\r\nabcde\r\n0\r\n\r\n"), [400], True),
+                               body=b"5\r\nabcde\r\n0\r\n\r\n"), [400], False),
     ("two lengths", put(GOOD_SHA, "Content-Length: 7"), [400], True),
-    *[("length " + n, put(GOOD_SHA, "Content-Length: " + n, length=False), [400, 413], True)
+    *[("length " + n, put(GOOD_SHA, "Content-Length: " + n, length=False), [400, 413], False)
       for n in ("x", "-1", "+5", "0x10", "1e3", "99999999999999999999999", "")],
     ("over the limit", put(GOOD_SHA, "Content-Length: 16777217", "Expect: 100-continue", length=False,
                            body=b""), [413], True),
@@ -158,13 +158,12 @@ ROWS = [
       for q in ("max=0", "max=1025", "max=-1", "max=x", "after=x", "after=" + ID + ".0.0")],
     # what is no HTTP
     ("binary", b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n\r\n", [400], True),
-    ("another protocol", b"SSH-2.0-OpenSSH_9.2\r\n\r\n", [400], True),
-    ("HTTP/0.9", b"GET /ping\r\n\r\n", [400], True),
-    ("HTTP/3.0", b"GET /ping HTTP/3.0\r\nHost: x\r\n\r\n", [505], True),
-    ("no Host", b"GET /chunk/" + KEY.encode() + b" HTTP/1.1\r\n\r\n", [400], True),
-    ("a line without a colon", head("GET", "/ping", "nonsense"), [400], True),
-    ("a body before the head", b"\x00" * 100000, [400], True),
-    # a second request on a connection is the library's to judge
+    ("another protocol", b"SSH-2.0-OpenSSH_9.2\r\n\r\n", [0, 400], False),
+    ("HTTP/0.9", b"GET /ping\r\n\r\n", [400], False),
+    ("HTTP/3.0", b"GET /ping HTTP/3.0\r\nHost: x\r\n\r\n", [505], False),
+    ("no Host", b"GET /chunk/" + KEY.encode() + b" HTTP/1.1\r\n\r\n", [400], False),
+    ("a line without a colon", head("GET", "/ping", "nonsense"), [400], False),
+    ("a body before the head", b"\x00" * 100000, [0, 400, 414], False),
     ("nonsense behind a request", head("GET", "/ping") + b"nonsense\r\n\r\n", [200], False),
     ("a long path", head("GET", "/" + "a" * 40000), [414, 431], False),
     ("a long header", head("GET", "/ping", "X: " + "a" * 40000), [431], False),

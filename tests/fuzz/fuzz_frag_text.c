@@ -1,7 +1,7 @@
 /* Fuzz target: what a node takes from paths and headers. The first byte chooses the parser; a text
  * is refused, or says the same when it is written and read again. */
 #include "common/base/assert.h"
-#include "common/http/head.h"
+#include "common/http/host.h"
 #include "common/http/range.h"
 #include "node/store/frag_text.h"
 
@@ -61,17 +61,13 @@ static void one_range(const char *text)
 }
 
 /* Bytes on the heap, as many as there are: nothing behind them may be read. */
-static void one_head(const uint8_t *bytes, size_t len)
+static void one_target(const uint8_t *bytes, size_t len)
 {
     char *copy = malloc(len + 1);
-    const char *why = NULL;
-    int status;
 
     VS_ASSERT(copy != NULL);
     memcpy(copy + 1, bytes, len);
-    status = http_head_check(copy + 1, len, &why);
-    VS_ASSERT((status == 0) == (why == NULL));
-    VS_ASSERT(status == 0 || status == 400 || status == 413 || status == 505);
+    VS_ASSERT(http_host_prefix_bytes(copy + 1, len) <= len);
     free(copy);
 }
 
@@ -98,7 +94,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         one_range(text);
         break;
     case 4:
-        one_head(data + 1, size - 1);
+        one_target(data + 1, size - 1);
+        (void)http_host_is_valid(text);
         break;
     default:
         (void)frag_sha_from_text(text, sha);

@@ -18,6 +18,7 @@
 #include "tests/support/node_rig.h"
 #include "tests/support/web_rig.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -143,11 +144,40 @@ static size_t next_line(const uint8_t **pos, size_t *left, const uint8_t **ret)
     return len;
 }
 
-static void compose(struct vs_buf *b, const uint8_t *data, size_t size)
+/* Return whether the line is a token, this separator, and then only visible characters or `also`.
+ */
+static bool has_form(const uint8_t *line, size_t len, char separator, char also)
+{
+    size_t at = 0;
+
+    while (at < len && (isalnum(line[at]) || line[at] == '-'))
+        at++;
+    if (at == 0 || at + 1 >= len || line[at] != separator)
+        return false;
+    while (++at < len)
+        if (!isgraph(line[at]) && line[at] != also)
+            return false;
+    return true;
+}
+
+static bool is_plain_header(const uint8_t *line, size_t len)
+{
+    static const char *const lengths[] = { "Content-Length:", "Transfer-Encoding:" };
+
+    for (size_t i = 0; i < sizeof(lengths) / sizeof(lengths[0]); i++)
+        if (len >= strlen(lengths[i]) &&
+            strncasecmp((const char *)line, lengths[i], strlen(lengths[i])) == 0)
+            return false;
+    return has_form(line, len, ':', ' ');
+}
+
+/* Returns false if the library may refuse the request itself. */
+static bool compose(struct vs_buf *b, const uint8_t *data, size_t size)
 {
     static const char version[] = " HTTP/1.1\r\nHost: h\r\n";
     const uint8_t *line;
     size_t len = next_line(&data, &size, &line);
+    bool is_valid = has_form(line, len, ' ', '/');
     char last[96];
 
     add(b, line, len);
@@ -155,6 +185,7 @@ static void compose(struct vs_buf *b, const uint8_t *data, size_t size)
     while ((len = next_line(&data, &size, &line)) > 0) {
         if (line[0] == ' ' || line[0] == '\t') /* The library judges folded lines. */
             continue;
+        is_valid = is_valid && is_plain_header(line, len);
         add(b, line, len);
         add(b, "\r\n", 2);
     }
@@ -162,6 +193,7 @@ static void compose(struct vs_buf *b, const uint8_t *data, size_t size)
                            size);
     add(b, last, len);
     add(b, data, size);
+    return is_valid;
 }
 
 /* Send the request and read until the server closes the connection. It may wait for the rest of
@@ -206,7 +238,7 @@ static void check_error(const struct vs_buf *answer, bool has_body)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct vs_buf request = { 0 }, answer = { 0 };
-    bool verbatim;
+    bool verbatim, is_valid = false;
 
     if (size < 2 || size > REQUEST_BYTES_MAX)
         return 0;
@@ -221,10 +253,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (verbatim)
         add(&request, data + 1, size - 1);
     else
-        compose(&request, data + 1, size - 1);
-    exchange(http_server_port(servers[(data[0] & 0x7f) % SERVERS]), verbatim, &request, &answer);
+        is_valid = compose(&request, data + 1, size - 1);
+    exchange(http_server_port(servers[(data[0] & 0x7f) % SERVERS]), !is_valid, &request, &answer);
     add(&answer, "", 1);
-    if (!verbatim && size < HEAD_BYTES_CHECKED)
+    if (is_valid && size < HEAD_BYTES_CHECKED)
         check_error(&answer, memcmp(data + 1, "HEAD", size < 5 ? size - 1 : 4) != 0);
     vs_buf_close(&request);
     vs_buf_close(&answer);

@@ -19,6 +19,7 @@
 #include <cmocka.h>
 
 struct fixture {
+    void (*on_plain)(void *arg, int fd); /* set for a port with TLS */
     struct manual_clock clock;
     struct http_conns conns;
     struct http_accept *a;
@@ -47,6 +48,7 @@ static void start(struct fixture *x, unsigned connections, int64_t idle_ns)
         .head_ns = VS_NS_PER_S,
         .arg = x,
         .hand_over = hand_over,
+        .on_plain = x->on_plain,
     };
     char why[VS_WHY_BYTES];
 
@@ -110,22 +112,28 @@ static void the_first_bytes_are_shown_and_stay_in_the_socket(void **state)
     close(fd);
 }
 
-/* Also while more comes behind it than anybody reads. */
-static void what_is_no_request_is_answered_here(void **state)
+static void ignore_plain(void *arg, int fd)
 {
-    static const char garbage[200000] = "\x16\x03\x01";
+    (void)arg;
+    (void)fd;
+}
+
+/* Also while more comes behind it than anybody reads. */
+static void plain_http_on_a_tls_port_is_answered_here(void **state)
+{
+    static const char garbage[200000] = "PUT / HTTP/1.1";
     struct fixture *x = *state;
     struct raw_answer a;
     int fd;
 
+    x->on_plain = ignore_plain;
     start(x, 10, 60 * VS_NS_PER_S);
     fd = raw_connect(x->port, 0);
     (void)raw_send(fd, garbage, sizeof(garbage));
     raw_read(fd, false, &a);
     assert_int_equal(a.status, 400);
     assert_true(a.whole);
-    assert_string_equal(a.body, "{\"error\":\"Not an HTTP request; this port expects plain "
-                                "HTTP/1.1.\",\"code\":\"http\"}\n");
+    assert_non_null(strstr(a.body, "only HTTPS"));
     raw_answer_close(&a);
     assert_true(raw_is_closed(fd));
     assert_int_equal(sem_trywait(&x->handed), -1);
@@ -270,7 +278,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(silence_is_not_handed_over),
         T(the_first_bytes_are_shown_and_stay_in_the_socket),
-        T(what_is_no_request_is_answered_here),
+        T(plain_http_on_a_tls_port_is_answered_here),
         T(a_client_that_leaves_without_a_word_is_forgotten),
         T(silence_ends_in_time),
         T(above_the_limit_it_is_503),
