@@ -3,7 +3,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "common/os/child.h"
 #include "common/os/thread.h"
 #include "ingest/cut/box_scan.h"
 #include "ingest/cut/impl.h"
@@ -74,11 +73,10 @@ int cutter_child_spawn(struct cutter *c, const char *format, struct cutter_child
 {
     int in[2], out[2], r;
 
-    r = vs_child_pipe(in);
-    if (r < 0)
-        return r;
-    r = vs_child_pipe(out);
-    if (r < 0) {
+    if (pipe2(in, O_CLOEXEC) < 0)
+        return -errno;
+    if (pipe2(out, O_CLOEXEC) < 0) {
+        r = -errno;
         close(in[0]);
         close(in[1]);
         return r;

@@ -81,7 +81,7 @@ void cutter_host_init(struct cutter_host *h, const char *program)
 
 static void host_end(struct cutter_host *h, int sig)
 {
-    int status = 0;
+    int status;
 
     if (h->pid == 0)
         return;
@@ -93,9 +93,8 @@ static void host_end(struct cutter_host *h, int sig)
     }
     if (sig != 0)
         kill(h->pid, sig);
-    while (waitpid(h->pid, &status, 0) < 0 && errno == EINTR)
-        ;
-    if (WIFEXITED(status) && WEXITSTATUS(status) == CUTTER_NO_LIBRARY)
+    status = vs_child_wait(h->pid);
+    if (status >= 0 && WIFEXITED(status) && WEXITSTATUS(status) == CUTTER_NO_LIBRARY)
         vs_error("%s is missing -> videos are cut by size and not described; install the package "
                  "that provides it",
                  LIBAV_FORMAT_FILE);
@@ -110,7 +109,8 @@ void cutter_host_stop(struct cutter_host *h)
 
 static int host_start(struct cutter_host *h)
 {
-    char *argv[] = { "vstackfs", "--cutter", NULL };
+    const char *const argv[] = { "vstackfs", "--cutter", NULL };
+    struct vs_spawn spawn = { .program = h->program, .argv = argv };
     struct timeval patience = { .tv_sec = h->patience_s };
     int pair[2], r;
 
@@ -125,12 +125,11 @@ static int host_start(struct cutter_host *h)
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
         return -errno;
     setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
-    r = vs_child_exec(h->program, argv, HOST_FD, pair[1], pair[1], &h->pid);
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ pair[1], HOST_FD };
+    r = vs_child_spawn(&spawn, &h->pid);
     close(pair[1]);
-    if (r < 0) {
+    if (r < 0)
         close(pair[0]);
-        h->pid = 0;
-    }
     h->fd = pair[0];
     return r;
 }
@@ -182,7 +181,7 @@ static void child_ended(int sig)
 
 static int host_serve(int (*run)(const char *format), const char *format, const int fds[2])
 {
-    pid_t pid = fork();
+    const pid_t pid = vs_child_fork(0, NULL);
     int code, pidfd;
 
     if (pid == 0) {
@@ -192,6 +191,8 @@ static int host_serve(int (*run)(const char *format), const char *format, const 
     /* The child was not reaped yet, so `pid` still belongs to it. */
     pidfd = pid > 0 ? pidfd_open(pid, 0) : -1;
     code = pidfd < 0 ? -errno : 0;
+    if (pid < 0)
+        code = pid;
     close(fds[0]);
     close(fds[1]);
     code = host_send(HOST_FD, &code, sizeof(code), &pidfd, pidfd < 0 ? 0 : 1);

@@ -11,12 +11,12 @@
 #include "meta/client/wire.h"
 #include "meta/daemon/server.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define PROGRAM      "vstackfs"
@@ -125,22 +125,24 @@ static void take_line(struct meta_web *w, char *line, char why[VS_WHY_BYTES])
  * which *ret reads. The end of that pipe tells the process that the replica has ended. */
 static int start_page(struct meta_web *w, FILE **ret)
 {
-    char *argv[] = { PROGRAM,
-                     "web",
-                     "--cluster",
-                     w->cluster_file,
-                     "--listen",
-                     (char *)w->listen,
-                     w->insecure_lan ? "--insecure-lan" : NULL,
-                     NULL };
-    int fds[2], r = vs_child_pipe(fds);
+    const char *const argv[] = { PROGRAM,
+                                 "web",
+                                 "--cluster",
+                                 w->cluster_file,
+                                 "--listen",
+                                 w->listen,
+                                 w->insecure_lan ? "--insecure-lan" : NULL,
+                                 NULL };
+    struct vs_spawn spawn = { .program = w->program, .argv = argv };
+    int fds[2], r;
 
-    if (r < 0)
-        return r;
+    if (pipe2(fds, O_CLOEXEC) < 0)
+        return -errno;
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ fds[1], STDOUT_FILENO };
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ fds[1], STDERR_FILENO };
     VS_LOCK_SCOPE(&w->lock);
     *ret = w->is_stopping ? NULL : fdopen(fds[0], "r");
-    r = *ret == NULL ? -ECANCELED
-                     : vs_child_exec(w->program, argv, STDOUT_FILENO, fds[1], fds[1], &w->page);
+    r = *ret == NULL ? -ECANCELED : vs_child_spawn(&spawn, &w->page);
     close(fds[1]);
     if (*ret == NULL)
         close(fds[0]);
@@ -153,7 +155,6 @@ static int start_page(struct meta_web *w, FILE **ret)
 static void run_page(struct meta_web *w, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *line = NULL;
-    siginfo_t dead;
     size_t cap = 0;
     FILE *said;
     int r = start_page(w, &said);
@@ -168,11 +169,9 @@ static void run_page(struct meta_web *w, char why[VS_WHY_BYTES])
         take_line(w, line, why);
     fclose(said);
     atomic_store(&w->m->web_port, 0);
-    while (waitid(P_PID, (id_t)w->page, &dead, WEXITED | WNOWAIT) < 0 && errno == EINTR)
-        ;
+    vs_child_await_exit(w->page);
     VS_LOCK_SCOPE(&w->lock);
-    while (waitpid(w->page, NULL, 0) < 0 && errno == EINTR)
-        ;
+    (void)vs_child_wait(w->page);
     w->page = 0;
 }
 

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
+#include "common/os/child.h"
 #include "fs/admin/support/command.h"
 #include "fs/mount/point/mount_point.h"
 #include <dirent.h>
@@ -75,8 +76,14 @@ int cluster_mounts_start(const char *cluster_file, const char *mountpoint, const
     char exe[4096];
     ssize_t n = readlink("/proc/self/exe", exe, sizeof(exe) - 1);
     const char *argv[9] = { exe, "--cluster", cluster_file, "-o", opts != NULL ? opts : "rw" };
+    const struct vs_spawn spawn = { .program = exe,
+                                    .argv = argv,
+                                    .env = environ,
+                                    .fds = { { VS_CHILD_NULL, STDOUT_FILENO } },
+                                    .fd_count = quiet ? 1 : 0,
+                                    .inherits_fds = true };
     unsigned argc = 5;
-    int status;
+    int status, r;
     pid_t pid;
 
     if (key_file != NULL) {
@@ -88,19 +95,11 @@ int cluster_mounts_start(const char *cluster_file, const char *mountpoint, const
         return cli_fail("cannot find this program: %s", strerror(errno));
     exe[n] = '\0';
     fflush(NULL);
-    pid = fork();
-    if (pid < 0)
-        return cli_fail("cannot start a process: %s", strerror(errno));
-    if (pid == 0) {
-        if (quiet)
-            dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDOUT_FILENO);
-        execv(exe, (char *const *)(uintptr_t)argv);
-        _exit(127);
-    }
-    while (waitpid(pid, &status, 0) < 0)
-        if (errno != EINTR)
-            return 1;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+    r = vs_child_spawn(&spawn, &pid);
+    if (r < 0)
+        return cli_fail("cannot start a process: %s", strerror(-r));
+    status = vs_child_wait(pid);
+    return status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : 1;
 }
 
 /* ---- the list of mounts in cluster.json ---- */

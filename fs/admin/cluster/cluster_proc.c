@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/cluster/port.h"
 #include "common/http/identity.h"
+#include "common/os/child.h"
 #include "common/os/min_timeout.h"
 #include "fs/admin/cluster/daemon.h"
 #include <arpa/inet.h>
@@ -194,6 +195,29 @@ const char *cluster_proc_listen(const struct cluster_proc *p)
 
 /* ---- starting a process and waiting until it is ready ---- */
 
+/* Its standard output is the pipe p->out, and its standard error is appended to p->log. */
+static int proc_spawn(struct cluster_proc *p, const char *const argv[])
+{
+    VS_AUTO_FD int log = open(p->log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    struct vs_spawn spawn = {
+        .program = argv[0], .argv = argv, .env = environ, .directory = "/", .is_detached = true
+    };
+    int out[2], r;
+
+    if (log < 0 || pipe2(out, O_CLOEXEC) < 0)
+        return -errno;
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ VS_CHILD_NULL, STDIN_FILENO };
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ out[1], STDOUT_FILENO };
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ log, STDERR_FILENO };
+    r = vs_child_spawn(&spawn, &p->started);
+    close(out[1]);
+    if (r < 0)
+        close(out[0]);
+    else
+        p->out = out[0];
+    return r;
+}
+
 int cluster_proc_start(struct cluster_proc *p, const char *argv[CLUSTER_PROC_ARGS_MAX],
                        char why[VS_WHY_BYTES])
 {
@@ -203,7 +227,7 @@ int cluster_proc_start(struct cluster_proc *p, const char *argv[CLUSTER_PROC_ARG
     if (r < 0)
         return r;
     argv[0] = program;
-    r = daemon_start((char *const *)argv, p->log, &p->started, &p->out);
+    r = proc_spawn(p, argv);
     argv[0] = NULL;
     if (r < 0)
         vs_why_printf(why, "cannot start %s %s (its log: %s): %s", p->kind, p->member->id, p->log,
@@ -274,7 +298,7 @@ static int end_begin(const struct cluster_proc *p, bool ours)
     int fd = -ESRCH;
 
     if (p->started > 0)
-        fd = daemon_open_child(p->started); /* proc_open() does not find it before execv(). */
+        fd = daemon_open_child(p->started); /* Its arguments may not be in /proc yet. */
     else if (!ours)
         fd = proc_open(p);
     if (fd < 0)

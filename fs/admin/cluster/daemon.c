@@ -1,4 +1,4 @@
-/* daemon: starts, recognises and ends background processes of V-Stack. */
+/* daemon: recognises and ends background processes of V-Stack. */
 #include "fs/admin/cluster/daemon.h"
 #include "common/base/cleanup.h"
 #include <errno.h>
@@ -12,52 +12,6 @@
 #define CMDLINE_BYTES_MAX 65536
 /* The kernel adds this to the name once the program file is replaced. */
 #define DELETED_SUFFIX    " (deleted)"
-
-/* ---- starting a process ---- */
-
-/* Runs in the forked child. Up to execv() it may only make system calls: a lock that another thread
- * held at fork() would stay locked here. */
-_Noreturn static void daemon_child(char *const argv[], int log, int out)
-{
-    int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    sigset_t none;
-
-    setsid();
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
-    if (null < 0 || dup2(null, 0) < 0 || dup2(out, 1) < 0 || dup2(log, 2) < 0 || chdir("/") < 0)
-        _exit(126);
-    close_range(3, ~0U, 0);
-    execv(argv[0], argv);
-    dprintf(2, "%s: %s\n", argv[0], strerror(errno));
-    _exit(127);
-}
-
-int daemon_start(char *const argv[], const char *log, pid_t *ret_pid, int *ret_out)
-{
-    VS_AUTO_FD int fd = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    int out[2];
-    pid_t pid;
-
-    if (fd < 0 || pipe2(out, O_CLOEXEC) < 0)
-        return -errno;
-    pid = fork();
-    if (pid == 0)
-        daemon_child(argv, fd, out[1]);
-    close(out[1]);
-    if (pid < 0) {
-        int r = -errno;
-
-        close(out[0]);
-        return r;
-    }
-    *ret_pid = pid;
-    *ret_out = out[0];
-    return 0;
-}
-
-/* ---- recognising our own processes ---- */
 
 static bool runs_program(pid_t pid, const char *program)
 {

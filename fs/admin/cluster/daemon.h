@@ -1,5 +1,5 @@
-/* daemon: background processes of V-Stack: start one, check whether a recorded process number is
- * still its own, end it.
+/* daemon: background processes of V-Stack: check whether a recorded process number is still that of
+ * one, and end it.
  *
  * The kernel may have given the number to another process since. So a process is ours only if it
  * runs the program of that name with a given argument (say, its data directory), and it is
@@ -11,11 +11,6 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* Start argv[0] (an absolute path) in a session of its own. Its standard input is empty, its
- * standard output is a pipe (*ret_out, the caller closes it), its standard error is appended to
- * `log`, and it gets no other descriptor. Returns 0 or a negative errno. */
-int daemon_start(char *const argv[], const char *log, pid_t *ret_pid, int *ret_out);
-
 /* Say whether this process runs `program` with `arg` among its arguments. */
 bool daemon_is(pid_t pid, const char *program, const char *arg);
 
@@ -26,8 +21,8 @@ bool daemon_has_ended(pid_t pid);
 /* Open a pidfd of the process if daemon_is() is true of it; the caller closes it. -ESRCH means that
  * daemon_is() is false. */
 int daemon_open(pid_t pid, const char *program, const char *arg);
-/* Open a pidfd without checking the program: of a child that has not reached execv(), or of a
- * process that is exiting. The caller closes it. */
+/* Open a pidfd without checking the program: of a child, or of a process that is exiting.
+ * The caller closes it. */
 int daemon_open_child(pid_t pid);
 int daemon_signal(int pidfd, int sig);
 /* Wait until the process has ended. Returns 0 or -ETIMEDOUT. */

@@ -3,6 +3,7 @@
 #include "fs/admin/cluster/drill_real.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/child.h"
 #include "fs/admin/cluster/cluster_run.h"
 #include "fs/admin/cluster/node_faults.h"
 #include "fs/admin/support/command.h"
@@ -130,32 +131,23 @@ static int child(const struct drill_real *d, int fd)
 
 int drill_real_start(struct drill_real *d)
 {
-    int fd[2];
     char ready;
 
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fd) < 0)
-        return cli_fail("%s", strerror(errno));
-    d->pid = fork();
+    d->pid = vs_child_fork(SOCK_STREAM, &d->fd);
+    if (d->pid < 0)
+        return cli_fail("cannot start a process: %s", strerror(-d->pid));
     if (d->pid == 0) {
-        close(fd[0]);
         setsid();
-        _exit(child(d, fd[1]));
-    }
-    close(fd[1]);
-    d->fd = fd[0];
-    if (d->pid < 0) {
-        close(d->fd);
-        return cli_fail("cannot start a process: %s", strerror(errno));
+        _exit(child(d, d->fd));
     }
     return read(d->fd, &ready, 1) == 1 ? 0 : drill_real_end(d);
 }
 
 int drill_real_end(struct drill_real *d)
 {
-    int status = 0;
+    int status;
 
     close(d->fd);
-    while (waitpid(d->pid, &status, 0) < 0 && errno == EINTR)
-        ;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+    status = vs_child_wait(d->pid);
+    return status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : 1;
 }

@@ -1,13 +1,12 @@
 /* program: the three standard streams are files in memory, so no side waits for the other. */
 #include "fs/admin/setup/program.h"
 #include "common/base/cleanup.h"
+#include "common/os/child.h"
 #include "common/os/text_file.h"
 #include <limits.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 
 #define OWN_NAME     "vstackfs"
 #define OWN_PROGRAM  "/proc/self/exe"
@@ -49,33 +48,24 @@ bool program_exists(const char *name)
 
 static int spawn_and_wait(const char *const argv[], const int streams[STREAM_COUNT])
 {
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    sigset_t none;
     char path[PATH_MAX];
-    int status = 0, r;
-    pid_t pid = 0;
+    const struct vs_spawn spawn = {
+        .program = path,
+        .argv = argv,
+        .env = environ,
+        .fds = { { streams[0], 0 }, { streams[1], 1 }, { streams[2], 2 } },
+        .fd_count = STREAM_COUNT,
+        .inherits_fds = true,
+    };
+    pid_t pid;
+    int r;
 
     if (!find_program(argv[0], path))
         return -ENOENT;
-    r = posix_spawn_file_actions_init(&actions);
-    if (r != 0)
-        return -r;
-    for (int fd = 0; r == 0 && fd < STREAM_COUNT; fd++)
-        r = posix_spawn_file_actions_adddup2(&actions, streams[fd], fd);
-    sigemptyset(&none); /* Threads block all signals. */
-    posix_spawnattr_init(&attributes);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-    if (r == 0)
-        r = posix_spawn(&pid, path, &actions, &attributes, (char *const *)argv, environ);
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    if (r != 0)
-        return -r;
-    if (TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) != pid || status != 0)
-        return -ECHILD;
-    return 0;
+    r = vs_child_spawn(&spawn, &pid);
+    if (r < 0)
+        return r;
+    return vs_child_wait(pid) == 0 ? 0 : -ECHILD;
 }
 
 static int read_stream(int fd, char **ret)

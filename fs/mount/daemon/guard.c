@@ -9,15 +9,14 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 int mount_guard_start(struct mount_guard *g, const char *mountpoint, dev_t device)
 {
-    char *argv[] = { "vstackfs", GUARD_CHILD_WORD, (char *)mountpoint, NULL };
+    const char *const argv[] = { "vstackfs", GUARD_CHILD_WORD, mountpoint, NULL };
+    struct vs_spawn spawn = { .program = "/proc/self/exe", .argv = argv };
     VS_AUTO_FD int self = -1;
     int r = connection_open(device);
-    pid_t pid;
 
     *g = (struct mount_guard){ .is_started = r >= 0, .abort_fd = r };
     if (r < 0)
@@ -25,10 +24,9 @@ int mount_guard_start(struct mount_guard *g, const char *mountpoint, dev_t devic
     self = (int)syscall(SYS_pidfd_open, getpid(), 0);
     if (self < 0)
         return -errno;
-    r = vs_child_exec("/proc/self/exe", argv, STDIN_FILENO, self, g->abort_fd, &pid);
-    if (r == 0)
-        g->pid = pid;
-    return r;
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ self, STDIN_FILENO };
+    spawn.fds[spawn.fd_count++] = (struct vs_child_fd){ g->abort_fd, STDOUT_FILENO };
+    return vs_child_spawn(&spawn, &g->pid);
 }
 
 void mount_guard_stop(struct mount_guard *g)
@@ -39,7 +37,7 @@ void mount_guard_stop(struct mount_guard *g)
     close(g->abort_fd);
     if (g->pid != 0) {
         kill(g->pid, SIGKILL);
-        (void)waitpid(g->pid, NULL, 0);
+        (void)vs_child_wait(g->pid);
     }
     *g = (struct mount_guard){ 0 };
 }

@@ -2,12 +2,13 @@
  * supervisor (fs/mount/daemon/supervisor.h), whose first worker starts the file system and mounts
  * it.
  *
- * The process forks before it starts threads. The parent waits on a pipe for the result: "+" and a
- * greeting once the mount serves, or the reason why there is no mount. */
+ * The process forks before it starts threads. The parent waits on a socket for the result: "+" and
+ * a greeting once the mount serves, or the reason why there is no mount. */
 #include "fs/mount/daemon/mount.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/child.h"
 #include "common/os/log_file.h"
 #include "common/os/log_queue.h"
 #include "common/os/sd_notify.h"
@@ -30,6 +31,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 
 #define MOUNT_LOG_NAME           "vstackfs.log"
@@ -42,7 +44,7 @@ struct mounting {
     struct mount_options options;
     struct vsfs fs;
     struct data_dir data;
-    int tell_fd;                    /* pipe to the waiting parent; -1 in the foreground */
+    int tell_fd;                    /* link to the waiting parent; -1 in the foreground */
     char log[DATA_PATH_BYTES + 16]; /* path of the log file; "" if the log goes to the terminal */
     char why[VS_WHY_BYTES];
     struct alerts *alerts;
@@ -75,23 +77,22 @@ static int mount_parent(int fd)
  * *ret_code. */
 static int mount_background(struct mounting *m, int *ret_code)
 {
-    int pipefd[2];
+    int link;
     pid_t pid;
 
     m->tell_fd = -1;
     if (m->options.fs.foreground)
         return 0;
-    if (pipe2(pipefd, O_CLOEXEC) < 0 || (pid = fork()) < 0) {
-        *ret_code = cli_fail("cannot start a process: %s", strerror(errno));
+    pid = vs_child_fork(SOCK_STREAM, &link);
+    if (pid < 0) {
+        *ret_code = cli_fail("cannot start a process: %s", strerror(-pid));
         return 1;
     }
     if (pid > 0) {
-        close(pipefd[1]);
-        *ret_code = mount_parent(pipefd[0]);
+        *ret_code = mount_parent(link);
         return 1;
     }
-    close(pipefd[0]);
-    m->tell_fd = pipefd[1];
+    m->tell_fd = link;
     if (chdir("/") < 0)
         return 0; /* A failure is ignored: nothing depends on it. */
     return 0;

@@ -1,6 +1,7 @@
 /* supervisor_start: starts and collects the child processes of the supervisor. */
 #include "common/base/cleanup.h"
 #include "common/base/log.h"
+#include "common/os/child.h"
 #include "common/os/text_file.h"
 #include "fs/mount/daemon/path_memo.h"
 #include "fs/mount/daemon/supervisor_state.h"
@@ -8,7 +9,6 @@
 #include "fs/mount/inode/handover.h"
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -67,27 +67,25 @@ static int supervisor_init(struct supervisor *s, const struct supervisor_config 
 int supervisor_fork(struct supervisor **ret, const struct supervisor_config *config)
 {
     VS_AUTO_FREE struct supervisor *s = calloc(1, sizeof(*s));
-    int pair[2], r = s != NULL ? supervisor_init(s, config) : -ENOMEM;
+    int link, r = s != NULL ? supervisor_init(s, config) : -ENOMEM;
 
     if (r < 0)
         return r;
     fflush(NULL);
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0 ||
-        (s->current.pid = fork()) < 0)
-        return -errno;
+    s->current.pid = vs_child_fork(SOCK_SEQPACKET, &link);
+    if (s->current.pid < 0)
+        return s->current.pid;
     if (s->current.pid > 0) {
-        close(pair[1]);
-        s->current.link = pair[0];
+        s->current.link = link;
         *ret = vs_take(&s);
         return 0;
     }
-    close(pair[0]);
     close(s->signal_fd);
     close(s->program_fd);
-    supervisor_bind_worker(pair[1]);
+    supervisor_bind_worker(link);
     sigprocmask(SIG_SETMASK, &s->mask_before, NULL);
     *ret = NULL;
-    return pair[1];
+    return link;
 }
 
 /* ---- later workers ---- */
@@ -96,10 +94,14 @@ static int execute(struct supervisor *s, int program_fd, int link, pid_t *ret)
 {
     VS_AUTO_FREE char **argv = calloc((size_t)s->config.argc + 4, sizeof(char *));
     char path[FD_PATH_BYTES], link_text[16];
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attr;
     sigset_t mask = s->mask_before;
-    int r;
+    const struct vs_spawn spawn = { .program = path,
+                                    .argv = (const char *const *)argv,
+                                    .env = environ,
+                                    .fds = { { link, link } },
+                                    .fd_count = 1,
+                                    .blocked = &mask,
+                                    .inherits_fds = true };
 
     if (argv == NULL)
         return -ENOMEM;
@@ -110,15 +112,7 @@ static int execute(struct supervisor *s, int program_fd, int link, pid_t *ret)
     argv[2] = link_text;
     memcpy(argv + 3, s->config.argv, (size_t)s->config.argc * sizeof(char *));
     sigaddset(&mask, SIGHUP); /* until it has a handler */
-    posix_spawnattr_init(&attr);
-    posix_spawnattr_setsigmask(&attr, &mask);
-    posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETSIGMASK);
-    posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, link, link); /* This clears FD_CLOEXEC. */
-    r = posix_spawn(ret, path, &actions, &attr, argv, environ);
-    posix_spawn_file_actions_destroy(&actions);
-    posix_spawnattr_destroy(&attr);
-    return -r;
+    return vs_child_spawn(&spawn, ret);
 }
 
 int supervisor_spawn(struct supervisor *s, int program_fd, struct worker *ret)

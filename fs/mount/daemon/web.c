@@ -63,30 +63,27 @@ int web_listen(const struct web_config *config, uint16_t *ret_port, char why[VS_
 
 int web_serve(const char *mountpoint, int listen_fd, int parent_fd, char why[VS_WHY_BYTES])
 {
-    int pair[2], r;
-    pid_t helper = -1;
+    int link, r;
+    pid_t helper;
 
     core_dump_omit_memory(); /* It has thumbnails and uploads, and the library may be encrypted. */
     fflush(NULL);
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) == 0)
-        helper = fork();
+    helper = vs_child_fork(SOCK_SEQPACKET, &link);
     if (helper < 0)
-        return vs_explain(-EAGAIN, why, "cannot start the helper: %s", strerror(errno));
+        return vs_explain(-EAGAIN, why, "cannot start the helper: %s", strerror(-helper));
     if (helper == 0) {
         close(listen_fd);
-        close(pair[0]);
-        web_helper_main(pair[1], mountpoint, parent_fd);
+        web_helper_main(link, mountpoint, parent_fd);
     }
-    close(pair[1]);
     preload_libraries();
-    helper_connect(pair[0]);
+    helper_connect(link);
     own_files_redirect_reads();
     cutter_host_delegate(start_parser_through_helper);
-    r = web_sandbox_enter(mountpoint, listen_fd, pair[0], why);
+    r = web_sandbox_enter(mountpoint, listen_fd, link, why);
     if (r == 0)
         r = web_server_start(listen_fd, why);
     if (r == 0)
-        helper_await_close(pair[0]);
+        helper_await_close(link);
     return r;
 }
 

@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 
 #define MOUNT_OPTS   "cache=256M" /* other mounts may need the memory of this machine, too */
@@ -59,8 +60,8 @@ static void unmount(const char *dir, const char *mountpoint)
     folders_remove(dir, mountpoint);
 }
 
-/* The keeper: wait until the page's process has ended, and clean up. `page_fd` is a pipe that ends
- * with that process. */
+/* The keeper: wait until the page's process has ended, and clean up. `page_fd` is a socket that
+ * closes with that process. */
 static void keep(int page_fd, pid_t page, const char *dir, const char *mountpoint)
 {
     struct pollfd p[] = { { .fd = page_fd, .events = POLLIN }, { .fd = STDOUT_FILENO } };
@@ -77,21 +78,15 @@ static void keep(int page_fd, pid_t page, const char *dir, const char *mountpoin
 static int keeper_start(const char *dir, const char *mountpoint)
 {
     pid_t page = getpid(), pid;
-    int fds[2];
+    int link;
 
-    if (pipe2(fds, O_CLOEXEC) < 0)
-        return -errno;
     fflush(NULL);
-    pid = fork();
+    pid = vs_child_fork(SOCK_STREAM, &link);
     if (pid == 0) {
-        close(fds[1]);
-        keep(fds[0], page, dir, mountpoint);
+        keep(link, page, dir, mountpoint);
         _exit(0);
     }
-    close(fds[0]);
-    if (pid < 0)
-        close(fds[1]);
-    return pid < 0 ? -errno : 0; /* fds[1] stays open until this process ends. */
+    return pid < 0 ? pid : 0; /* `link` stays open until this process ends. */
 }
 
 /* Lock the folder until this process and its keeper have ended. */

@@ -3,17 +3,16 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/child.h"
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "fs/mount/point/connection.h"
 #include "fs/mount/point/mount_probe.h"
 #include "fs/mount/point/mount_unit.h"
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/wait.h>
 
 #define MOUNT_STACK_MAX 16 /* number of dead mounts on the same directory that are removed */
 
@@ -113,11 +112,15 @@ int mount_point_set_flags(const char *path, unsigned long flags)
 
 int mount_point_detach(const char *path, bool lazy)
 {
-    char *argv[] = { "fusermount3", lazy ? "-uqz" : "-uq", "--", (char *)path, NULL };
-    pid_t pid;
+    const char *const argv[] = { "fusermount3", lazy ? "-uqz" : "-uq", "--", path, NULL };
+    sigset_t blocked; /* A signal that stops the mount must not interrupt its unmount. */
+    const struct vs_spawn spawn = {
+        .program = argv[0], .argv = argv, .env = environ, .blocked = &blocked, .searches_path = true
+    };
     char data[MOUNT_POINT_PATH_BYTES];
-    int status = 0, r;
     long user = -1;
+    pid_t pid;
+    int r;
 
     if (getuid() == 0) {
         r = umount2(path, (lazy ? MNT_DETACH : 0) | UMOUNT_NOFOLLOW) < 0 ? -errno : 0;
@@ -125,13 +128,11 @@ int mount_point_detach(const char *path, bool lazy)
     }
     if (mount_point_find(path, data, &user) && user != (long)getuid())
         return -EPERM;
-    r = posix_spawnp(&pid, argv[0], NULL, NULL, argv, environ);
-    if (r != 0)
-        return -r;
-    while (waitpid(pid, &status, 0) < 0)
-        if (errno != EINTR)
-            return -errno;
-    return WIFEXITED(status) && WEXITSTATUS(status) == 0 ? 0 : -EBUSY;
+    pthread_sigmask(SIG_BLOCK, NULL, &blocked);
+    r = vs_child_spawn(&spawn, &pid);
+    if (r == 0)
+        r = vs_child_wait(pid);
+    return r > 0 ? -EBUSY : r;
 }
 
 static int mount_point_check_empty(const char *path, char *why)

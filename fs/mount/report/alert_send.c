@@ -4,12 +4,12 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/json.h"
+#include "common/os/child.h"
 #include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
 #include "common/text/edited_file.h"
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -215,45 +215,26 @@ static int env_make(char *env[INHERITED + EXPORTED + 1], const char *json)
     return r;
 }
 
-static int spawn_in_own_group(const char *program, int input, char *const env[], pid_t *ret)
-{
-    char *const argv[] = { (char *)(uintptr_t)program, NULL };
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attr;
-    sigset_t none, all;
-    int r;
-
-    sigemptyset(&none);
-    sigfillset(&all);
-    posix_spawnattr_init(&attr);
-    posix_spawnattr_setsigmask(&attr, &none);
-    posix_spawnattr_setsigdefault(&attr, &all);
-    posix_spawnattr_setflags(&attr,
-                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-    posix_spawn_file_actions_init(&actions);
-    r = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-    if (r == 0)
-        r = posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-    if (r == 0) /* A child with /dev/fuse or a lock file open would outlive an unmount with them. */
-        r = posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-    if (r == 0)
-        r = posix_spawn(ret, program, &actions, &attr, argv, env);
-    posix_spawn_file_actions_destroy(&actions);
-    posix_spawnattr_destroy(&attr);
-    return -r;
-}
-
 /* Standard input is a file in memory, so a program that does not read it blocks nobody. */
 static int command_start(const char *program, const char *json, pid_t *ret)
 {
     VS_AUTO_FD int input = memfd_create("alert", MFD_CLOEXEC);
     char *env[INHERITED + EXPORTED + 1] = { NULL };
+    const char *const argv[] = { program, NULL };
+    const struct vs_spawn spawn = {
+        .program = program,
+        .argv = argv,
+        .env = env,
+        .fds = { { input, STDIN_FILENO }, { VS_CHILD_NULL, STDOUT_FILENO } },
+        .fd_count = 2,
+        .is_detached = true,
+    };
     int r = input >= 0 ? env_make(env, json) : -errno;
 
     if (r == 0 && (dprintf(input, "%s\n", json) < 0 || lseek(input, 0, SEEK_SET) < 0))
         r = -errno;
     if (r == 0)
-        r = spawn_in_own_group(program, input, env, ret);
+        r = vs_child_spawn(&spawn, ret);
     for (size_t i = 0; env[i] != NULL; i++)
         free(env[i]);
     return r;
