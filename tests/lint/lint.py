@@ -58,7 +58,9 @@ BANNED_OUTSIDE = [  # of the files named, and of tests/
      "time comes from common/base/clock.h"),
     (r"pthread_create|pthread_cond_timedwait|pthread_condattr_setclock", {"common/os/thread.c"},
      "threads, and waiting until a time, come from common/os/thread.h"),
-    (r"system|popen", set(), "no shell from programs; use posix_spawn, or fork and exec"),
+    (r"system|popen", set(), "no shell from programs; use common/os/child.h"),
+    (r"fork|vfork|_Fork|posix_spawn|posix_spawnp", {"common/os/child.c", "bench/"},
+     "child processes come from common/os/child.h"),
 ]
 
 findings = []
@@ -178,7 +180,7 @@ def check_calls(path, code, pure):
     rules = list(BANNED.items())
     if not in_tests:
         rules += [(names, sentence) for names, where, sentence in BANNED_OUTSIDE
-                  if path not in where]
+                  if not path.startswith(tuple(where))]
     for names, sentence in rules:
         for match in re.finditer(r"(?<![\w.>])(" + names + r")\s*\(", code):
             report(path, line_of(code, match.start()), "banned", f"{match.group(1)}(): {sentence}")

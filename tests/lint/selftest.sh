@@ -76,6 +76,7 @@ append common/base/tool.c 'int f(void)' '{' '    return time(0);' '}'; says bann
 append common/base/tool.c 'int f(void *p)' '{' '    return pthread_create(p, 0, 0, 0);' '}'
 says banned common/base/tool.c
 append common/base/tool.c 'int f(void)' '{' '    return system("ls");' '}'; says banned common/base/tool.c
+append common/base/tool.c 'int f(void)' '{' '    return fork();' '}'; says banned common/base/tool.c
 times 195 'int x;' >>"$tree/common/base/tool.h"; says length common/base/tool.h
 times 600 'int x;' >>"$tree/common/base/tool.c"; says length common/base/tool.c
 { echo '/* main. */'; times 250 'int x;'; } >"$tree/common/base/tool_main.c"

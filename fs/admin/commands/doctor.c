@@ -506,7 +506,7 @@ static int check_place(struct doctor *d, struct cli_args *a)
         return 0;
     if (!cli_mount(a, named))
         return 1;
-    cli_resolve_hung(named, place);
+    mount_point_resolve(named, place);
     if (find_listed_mount(place, mounted) || cli_mount_of(place, mounted))
         return check_mount(d, mounted);
     if (mount_point_of(place, mounted)) /* It is the data directory of this mount. */

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/mount/daemon/restart_socket.h"
+#include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
 #include <errno.h>
 #include <stdio.h>
@@ -14,7 +15,7 @@ int cli_restart(struct cli_args *a)
     struct mount_identity id;
     VS_AUTO_FD int fd = -1;
 
-    cli_resolve_hung(a->mount, mount);
+    mount_point_resolve(a->mount, mount);
     if (!mount_copy_identify(mount, &id))
         return cli_fail("%s is not a V-Stack mount", mount);
     fd = restart_socket_connect(&id);

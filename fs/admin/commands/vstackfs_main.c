@@ -7,13 +7,11 @@
  *   vstackfs --print-options ...     prints the options of a mount in one form, for its unit
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
- *   vstackfs --guard MNT       child that aborts the connection of a mount
- * (fs/mount/daemon/guard.h) vstackfs --page MNT ...    child that serves the web page
- * (fs/mount/daemon/web.h) vstackfs --watchdog MNT    child that asks whether the mount answers
- * (fs/mount/daemon/watchdog.h) vstackfs --worker FD ...   child that serves a mount
- * (fs/mount/daemon/supervisor.h)
+ *   vstackfs --guard MNT       child that aborts a mount's connection (fs/mount/daemon/guard.h)
+ *   vstackfs --page MNT ...    child that serves the web page (fs/mount/daemon/web.h)
+ *   vstackfs --worker FD ...   child that serves a mount (fs/mount/daemon/supervisor.h)
  *
- * The last six are started by a mount, not by people. */
+ * The last five are started by a mount, not by people. */
 #include "common/os/usage.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/setup/settings_check.h"
@@ -21,7 +19,6 @@
 #include "fs/mount/daemon/link.h"
 #include "fs/mount/daemon/mount.h"
 #include "fs/mount/daemon/mount_options.h"
-#include "fs/mount/daemon/watchdog.h"
 #include "fs/mount/daemon/web.h"
 #include "fs/mount/daemon/worker.h"
 #include "fs/mount/inode/announce_child.h"
@@ -50,8 +47,6 @@ int main(int argc, char **argv)
         return guard_child_main();
     if (strcmp(argv[1], WEB_CHILD_WORD) == 0)
         return web_child_main(argc - 1, argv + 1);
-    if (strcmp(argv[1], WATCHDOG_CHILD_WORD) == 0)
-        return watchdog_child_main(argc - 1, argv + 1);
     if (argv[1][0] == '\0')
         return cli_fail("the mount point is empty; usage: vstackfs MOUNTPOINT");
     if (strcmp(argv[1], "mount") == 0)

@@ -42,8 +42,6 @@ unsigned cli_only_mount(char path[CLI_PATH_BYTES]);
 /* Find the mount that holds `path`. False: it is in none. */
 bool cli_mount_of(const char *path, char ret[CLI_PATH_BYTES]);
 
-/* mount_point_resolve() for a mount point whose mount may hang. */
-void cli_resolve_hung(const char *path, char ret[CLI_PATH_BYTES]);
 /* Print why MNT/.vstack/NAME could not be read. */
 void cli_fail_control(const char *mount, const char *name, int error);
 /* Return the status of a mount; only the verdict "down" if it does not respond in time. If this

@@ -1,23 +1,13 @@
 /* report: reads the reports of a mount in .vstack/, also if the mount does not respond. */
 #include "common/base/cleanup.h"
 #include "fs/admin/support/command.h"
-#include "fs/admin/terminal/report_read.h"
+#include "fs/mount/point/mount_ask.h"
 #include "fs/mount/point/mount_point.h"
 #include "meta/report/verdict.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-void cli_resolve_hung(const char *path, char ret[CLI_PATH_BYTES])
-{
-    char plain[CLI_PATH_BYTES];
-
-    snprintf(plain, sizeof(plain), "%s", path);
-    for (size_t len = strlen(plain); len > 1 && plain[len - 1] == '/'; len--)
-        plain[len - 1] = '\0'; /* realpath() would ask the mount whether it is a directory. */
-    mount_point_resolve(plain, ret);
-}
 
 /* Make the status of a mount that does not respond: only the verdict and `mountpoint`. The cause
  * may be its disk, because the kernel locks the root while a change in it waits. */
@@ -29,10 +19,10 @@ static struct vs_json *silent_report(const char *mount)
     struct verdict verdict;
     long user;
 
-    cli_resolve_hung(mount, path);
+    mount_point_resolve(mount, path);
     if (mount_point_find(path, data, &user)) {
         facts.data_dir = data;
-        facts.data_disk_error = report_check_disk(data);
+        facts.data_disk_error = mount_ask_disk(data);
     }
     verdict_make(&facts, j, &verdict);
     vs_json_set_text(j, "mountpoint", mount);
@@ -61,7 +51,7 @@ void cli_fail_control(const char *mount, const char *name, int error)
 char *cli_read_control(const char *mount, const char *name)
 {
     char *text = NULL;
-    int r = report_read_timed(mount, name, &text);
+    int r = mount_ask_report(mount, name, &text);
 
     if (r < 0)
         cli_fail_control(mount, name, r);
@@ -87,7 +77,7 @@ struct vs_json *cli_read_report(const char *mount, const char *name)
 struct vs_json *cli_read_status(const char *mount)
 {
     VS_AUTO_FREE char *text = NULL;
-    int r = report_read_timed(mount, "status", &text);
+    int r = mount_ask_report(mount, "status", &text);
 
     if (r == -ETIME)
         return silent_report(mount);

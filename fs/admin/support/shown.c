@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "fs/admin/support/cluster_view.h"
-#include "fs/admin/terminal/report_read.h"
+#include "fs/mount/point/mount_ask.h"
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -25,7 +25,7 @@ static struct vs_json *read_mount_status(const char *mount)
     VS_AUTO_FREE char *text = NULL;
     struct vs_json *status = NULL;
 
-    if (mount != NULL && report_read_timed(mount, "status", &text) == 0)
+    if (mount != NULL && mount_ask_report(mount, "status", &text) == 0)
         (void)vs_json_parse_report(text, strlen(text), &status);
     return status;
 }

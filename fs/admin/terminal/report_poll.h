@@ -1,11 +1,10 @@
-/* report_poll: reads a report of a mount again and again on a thread of its own, so that the
- * terminal answers to keys while the mount does not answer.
+/* report_poll: reads a report of a mount again and again in the background, so that the terminal
+ * responds to keys while the mount does not respond.
  *
  * Happy path: report_poll_fd() is readable whenever there is news, and report_poll_take() gets it.
  * Failure: a report that cannot be read is an error code; the next one is tried all the same.
  *
- * Threads: one owner. report_poll_stop() never waits for the mount: a thread that does ends later.
- */
+ * Threads: one owner. report_poll_stop() never waits for the mount. */
 #ifndef VS_FS_ADMIN_TERMINAL_REPORT_POLL_H
 #define VS_FS_ADMIN_TERMINAL_REPORT_POLL_H
 

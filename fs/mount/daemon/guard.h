@@ -3,7 +3,7 @@
  *
  * Happy path: the supervisor aborts it before it exits. If it is killed, a child process does; that
  * child holds nothing else of the mount. Failure: if both are
- * killed, the next mount on that directory aborts it (fs/mount/point/mount_probe.h).
+ * killed, the next mount on that directory aborts it (fs/mount/point/mount_ask.h).
  *
  * Threads: one at a time. */
 #ifndef VS_FS_MOUNT_DAEMON_GUARD_H

@@ -2,6 +2,7 @@
 #ifndef VS_FS_MOUNT_DAEMON_SUPERVISOR_STATE_H
 #define VS_FS_MOUNT_DAEMON_SUPERVISOR_STATE_H
 
+#include "common/os/child.h"
 #include "fs/mount/daemon/crash_policy.h"
 #include "fs/mount/daemon/guard.h"
 #include "fs/mount/daemon/link.h"

@@ -7,7 +7,7 @@
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "fs/mount/point/connection.h"
-#include "fs/mount/point/mount_probe.h"
+#include "fs/mount/point/mount_ask.h"
 #include "fs/mount/point/mount_unit.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -158,25 +158,25 @@ static int mount_point_check_empty(const char *path, char *why)
 /* Detach the topmost mount on `path`, unless it may be alive. */
 static int remove_dead_mount(const char *path, const char *data, char why[VS_WHY_BYTES])
 {
-    int r = mount_probe(path, data);
+    int r = mount_ask_state(path, data);
 
-    if (r == MOUNT_PROBE_ALIVE && mount_unit_has_data(data))
+    if (r == MOUNT_ALIVE && mount_unit_has_data(data))
         return vs_explain(-EBUSY, why,
                           "%.300s is mounted already, by vstackfs.service; to change its options, "
                           "edit " MOUNT_UNIT_CONF " and run " MOUNT_UNIT_RESTART,
                           path);
-    if (r == MOUNT_PROBE_ALIVE || r == MOUNT_PROBE_SILENT) {
+    if (r == MOUNT_ALIVE || r == MOUNT_SILENT) {
         vs_why_printf(why,
                       "%.300s is mounted already%s; unmount it first: vstackfs umount %s%.100s",
-                      path, r == MOUNT_PROBE_SILENT ? ", and does not respond" : "",
-                      r == MOUNT_PROBE_SILENT ? "--force " : "", path);
+                      path, r == MOUNT_SILENT ? ", and does not respond" : "",
+                      r == MOUNT_SILENT ? "--force " : "", path);
         return -EBUSY;
     }
     if (r < 0) {
         vs_why_printf(why, "cannot check the mount on %.300s: %s", path, vs_err_text(r));
         return r;
     }
-    r = r == MOUNT_PROBE_ABANDONED ? connection_cut(path) : mount_point_detach(path, true);
+    r = r == MOUNT_ABANDONED ? connection_cut(path) : mount_point_detach(path, true);
     if (r < 0)
         vs_why_printf(why, "a dead mount is on %.300s and cannot be unmounted: %s", path,
                       vs_err_text(r));

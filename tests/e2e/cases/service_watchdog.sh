@@ -52,16 +52,15 @@ hears WATCHDOG=1
 daemon_stop
 await "$PATIENCE_S" grep -qx STOPPING=1 "$told"
 
-# The process that uses the mount is stopped: it gets no answer, as if the mount hung.
+# The worker of a mount hangs, while its supervisor lives.
 : >"$told"
 vs_mount_foreground
 await "$PATIENCE_S" grep -qx READY=1 "$told"
 hears WATCHDOG=1
-asks=$(pgrep -P "$(vs_pid)" -f -- --watchdog)
-kill -STOP "$asks"
+worker=$(vs_worker_pid)
+send_signal STOP "$worker"
 await "$PATIENCE_S" hears_nothing
-ls "$MNT" >"$WORK/listed"
-kill -CONT "$asks"
+kill -CONT "$worker"
 hears WATCHDOG=1
 pid=$(vs_pid)
 kill -TERM "$pid"
