@@ -9,6 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#define OWN_FDS "/proc/self/fd/"
+
 static void close_all(const int *fds, unsigned count)
 {
     for (unsigned i = 0; i < count; i++)
@@ -68,7 +70,7 @@ static int add_descriptors(const struct vs_spawn *s, posix_spawn_file_actions_t 
             return errno;
         r = posix_spawn_file_actions_adddup2(actions, copies[i], fd->child_fd);
     }
-    if (s->inherits_fds)
+    if (s->inherits_fds || strncmp(s->program, OWN_FDS, strlen(OWN_FDS)) == 0)
         return r;
     /* A child with /dev/fuse or a lock file open would outlive an unmount with them. */
     for (int fd = STDERR_FILENO + 1; r == 0 && fd < highest; fd++)

@@ -23,7 +23,7 @@ struct vs_child_fd {
 /* How to run a program. By default it inherits the standard streams, but no other descriptor, no
  * environment variable and no blocked signal. */
 struct vs_spawn {
-    const char *program;     /* its path */
+    const char *program;     /* its path; /proc/self/fd/N implies `inherits_fds` */
     const char *const *argv; /* ends with NULL; every user can read it, so it holds no secret */
     char *const *env;        /* ends with NULL, such as `environ` */
     struct vs_child_fd fds[VS_CHILD_FDS_MAX];

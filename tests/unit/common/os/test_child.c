@@ -103,6 +103,18 @@ static void descriptors_may_exchange_their_numbers(void **state)
     close(null);
 }
 
+static void a_program_may_be_named_by_a_descriptor(void **state)
+{
+    const int fd = open("/bin/bash", O_PATH | O_CLOEXEC);
+    char path[32];
+
+    (void)state;
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    assert_string_equal(OUTPUT((struct vs_spawn){ 0 }, path, "--norc", "-c", "echo runs"),
+                        "runs\n");
+    close(fd);
+}
+
 static void the_environment_is_inherited_only_on_request(void **state)
 {
     (void)state;
@@ -178,6 +190,7 @@ int main(void)
         cmocka_unit_test(a_program_that_is_not_there_leaves_nothing),
         cmocka_unit_test(other_descriptors_are_inherited_only_on_request),
         cmocka_unit_test(descriptors_may_exchange_their_numbers),
+        cmocka_unit_test(a_program_may_be_named_by_a_descriptor),
         cmocka_unit_test(the_environment_is_inherited_only_on_request),
         cmocka_unit_test(only_the_requested_signals_are_blocked),
         cmocka_unit_test(a_detached_child_leads_a_session_and_ignores_no_signal),
