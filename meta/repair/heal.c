@@ -401,7 +401,12 @@ static int64_t heal_step(struct heal *h)
 
 static void heal_run(struct vs_worker *w)
 {
-    w->pause_ns = heal_step(vs_container_of(w, struct heal, worker));
+    struct heal *h = vs_container_of(w, struct heal, worker);
+
+    w->pause_ns = heal_step(h);
+    w->has_work_left = h->report.is_looking || h->pass.phase != HEAL_IDLE;
+    for (unsigned kind = 0; kind < HEAL_KINDS; kind++)
+        w->has_work_left |= h->ctx.queue[kind].count > 0;
 }
 
 /* ---- start and stop ---- */

@@ -353,6 +353,23 @@ vs() {
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" 2>>"$CASE_DIR/vstackfs.err"
 }
 
+# run_workers: the mount finishes its background work now (fs/mount/jobs/run_workers.h). What a case checks next is a
+# final state, whereas a poll can see the state from before the work. The daemons of a cluster are not involved.
+run_workers() {
+    local control response
+    exec {control}<>"$MNT/.vstack/control"
+    echo '{"command":"run-workers"}' >&"$control" || : # The response has the error.
+    response=$(cat <&"$control")
+    exec {control}>&-
+    jq -e .ok <<<"$response" >/dev/null || fail "run-workers: $response"
+}
+
+# finally_is FILTER VALUE: the status has this value once the background work is done.
+finally_is() {
+    run_workers
+    equal "$1" "$(vs_status "$1")" "$2"
+}
+
 # redundant_storage: the nodes of $MNT share a disk, which stands for a RAID, so originals may be deleted.
 redundant_storage() {
     vs redundancy config redundant_storage=yes --mount "$MNT" >/dev/null

@@ -422,6 +422,7 @@ int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)
         vs_worker_start(&a->receivers[i].worker, "vs-alert", 0, VS_WORKER_NEVER, receiver_run);
     vs_worker_start(&a->watcher, "vs-alert-check", 0, a->config.interval_ms * VS_NS_PER_MS,
                     watcher_run);
+    vs_worker_keep_pace(&a->watcher); /* A fault must last for CONFIRM_MS. */
     return 0;
 }
 

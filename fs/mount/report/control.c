@@ -27,6 +27,7 @@
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see
  * fs/mount/report/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
+ *                  {"command":"run-workers"}: see fs/mount/jobs/run_workers.h
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -36,6 +37,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/jobs/run_workers.h"
 #include "fs/mount/report/alert.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
@@ -515,6 +517,8 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return 0;
     case CONTROL_WAIT_MEDIA:
         return media_worker_idle_wait(fs, CONTROL_MEDIA_WAIT_NS);
+    case CONTROL_RUN_WORKERS:
+        return run_workers(fs, why);
     }
     return -EINVAL;
 }

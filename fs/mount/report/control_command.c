@@ -30,6 +30,7 @@ static const struct {
     [CONTROL_ALERT_TEST] = { "alert-test", 0 },
     [CONTROL_ALERT_RESULT] = { "alert-result", 0 },
     [CONTROL_REPAIR] = { "repair", INODE | PATH },
+    [CONTROL_RUN_WORKERS] = { "run-workers", 0 },
 };
 
 /* The names of docs/API.md. */

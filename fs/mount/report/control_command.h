@@ -29,6 +29,7 @@ enum control_verb {
     CONTROL_ALERT_TEST,
     CONTROL_ALERT_RESULT,
     CONTROL_REPAIR,
+    CONTROL_RUN_WORKERS,
 };
 
 struct control_command {

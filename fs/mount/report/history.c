@@ -86,6 +86,7 @@ int history_start(struct vsfs *fs)
 {
     history.fs = fs;
     vs_worker_start(&history.timer, "vs-history", 0, HISTORY_PERIOD_S * VS_NS_PER_S, history_tick);
+    vs_worker_keep_pace(&history.timer);
     return 0;
 }
 

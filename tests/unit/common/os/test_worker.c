@@ -4,7 +4,9 @@
 #include "common/base/clock.h"
 #include "common/os/thread.h"
 #include "tests/support/exec_serial.h"
+#include "tests/support/timing.h"
 
+#include <errno.h>
 #include <sched.h>
 #include <semaphore.h>
 #include <setjmp.h>
@@ -244,6 +246,94 @@ static void workers_that_block_delay_no_other(void **state)
     }
 }
 
+static void run_all_workers(void)
+{
+    const char *busy = NULL;
+
+    assert_int_equal(vs_workers_run(vs_now_ns(&vs_clock_system) + HANG_MS * VS_NS_PER_MS, &busy),
+                     0);
+}
+
+static void a_run_of_all_skips_pauses_but_wakes_no_sleeper(void **state)
+{
+    struct counted periodic = { 0 }, sleeper = { 0 }, paced = { 0 }, stopped = { 0 };
+
+    (void)state;
+    vs_worker_start(&periodic.turn, "periodic", LATE_NS, LATE_NS, count);
+    vs_worker_start(&sleeper.turn, "sleeper", VS_WORKER_NEVER, VS_WORKER_NEVER, count);
+    vs_worker_start(&paced.turn, "paced", LATE_NS, LATE_NS, count);
+    vs_worker_start(&stopped.turn, "stopped", LATE_NS, LATE_NS, count);
+    vs_worker_keep_pace(&paced.turn);
+    vs_worker_stop(&stopped.turn);
+    run_all_workers();
+    assert_int_equal(periodic.calls, 1);
+    run_all_workers();
+    assert_int_equal(periodic.calls, 2);
+    assert_int_equal(sleeper.calls + paced.calls + stopped.calls, 0);
+    vs_worker_stop(&periodic.turn);
+    vs_worker_stop(&sleeper.turn);
+    vs_worker_stop(&paced.turn);
+}
+
+struct stepper {
+    struct vs_worker turn;
+    unsigned steps_left;
+    struct vs_worker *successor; /* woken by the last step */
+};
+
+static void step(struct vs_worker *w)
+{
+    struct stepper *s = vs_container_of(w, struct stepper, turn);
+
+    w->pause_ns = --s->steps_left > 0 ? VS_NS_PER_MS : VS_WORKER_NEVER;
+    if (s->steps_left == 0)
+        vs_worker_wake(s->successor, VS_WORKER_SOON_NS / 2);
+}
+
+static void a_run_of_all_waits_for_further_steps_and_woken_workers(void **state)
+{
+    struct counted successor = { 0 };
+    struct stepper s = { .steps_left = ROUNDS, .successor = &successor.turn };
+
+    (void)state;
+    vs_worker_start(&successor.turn, "successor", VS_WORKER_NEVER, VS_WORKER_NEVER, count);
+    vs_worker_start(&s.turn, "stepper", LATE_NS, LATE_NS, step);
+    run_all_workers();
+    assert_int_equal(s.steps_left, 0);
+    assert_int_equal(successor.calls, 1);
+    vs_worker_stop(&s.turn);
+    vs_worker_stop(&successor.turn);
+}
+
+static void rest_with_work_left(struct vs_worker *w)
+{
+    w->has_work_left = true;
+}
+
+static void a_run_of_all_waits_for_a_worker_that_rests(void **state)
+{
+    struct vs_worker resting = { 0 };
+    const char *busy = NULL;
+
+    (void)state;
+    vs_worker_start(&resting, "resting", LATE_NS, LATE_NS, rest_with_work_left);
+    assert_int_equal(vs_workers_run(vs_now_ns(&vs_clock_system) + VS_WORKER_SOON_NS, &busy),
+                     -ETIMEDOUT);
+    vs_worker_stop(&resting);
+}
+
+static void a_run_of_all_names_the_worker_that_stays_busy(void **state)
+{
+    struct counted restless = { 0 };
+    const char *busy = NULL;
+
+    (void)state;
+    vs_worker_start(&restless.turn, "restless", LATE_NS, VS_NS_PER_MS, count);
+    assert_int_equal(vs_workers_run(vs_now_ns(&vs_clock_system), &busy), -ETIMEDOUT);
+    assert_string_equal(busy, "restless");
+    vs_worker_stop(&restless.turn);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -254,6 +344,10 @@ int main(void)
         cmocka_unit_test(a_wake_during_a_call_causes_one_more),
         cmocka_unit_test(a_wake_only_brings_a_call_forward),
         cmocka_unit_test(workers_that_block_delay_no_other),
+        cmocka_unit_test(a_run_of_all_skips_pauses_but_wakes_no_sleeper),
+        cmocka_unit_test(a_run_of_all_waits_for_further_steps_and_woken_workers),
+        cmocka_unit_test(a_run_of_all_waits_for_a_worker_that_rests),
+        cmocka_unit_test(a_run_of_all_names_the_worker_that_stays_busy),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,21 @@
+/* run_workers: lets a mount finish its background work now, so that a test need not poll for it.
+ *
+ * Happy path: videos are described, all workers run until they are idle (common/os/worker.h), the
+ * nodes get the metadata log, and the garbage collector deletes what is released. No deadline
+ * moves: retention times, leases, --repair-after and the inbox's waiting times stay in force, and
+ * so does a deletion hold. The daemons of a cluster are not involved.
+ *
+ * Threads: any, but no worker's function. */
+#ifndef VS_FS_MOUNT_JOBS_RUN_WORKERS_H
+#define VS_FS_MOUNT_JOBS_RUN_WORKERS_H
+
+#include "common/base/err.h"
+
+#define RUN_WORKERS_S 60 /* VSTACK_MIN_TIMEOUT raises it. */
+
+struct vsfs;
+
+/* After an error, such as -ETIMEDOUT, `why` names the work that is unfinished. */
+int run_workers(struct vsfs *fs, char why[VS_WHY_BYTES]);
+
+#endif
