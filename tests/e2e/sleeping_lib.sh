@@ -199,7 +199,8 @@ watch_nodes() {
 
 # $MNT/video is in no cache. Sets $DATA_DISK to the image of a disk with data fragments.
 check_spin_up() {
-    # A new library uses each node once for these two, which would wake its disk.
+    # A new library uses each node once for these two, which would wake its disk. Node daemons take their time.
+    run_workers
     await "$PATIENCE_S" store_versions_are 3
     await "$PATIENCE_S" disks_are_scrubbed
     fall_asleep 6

@@ -51,7 +51,7 @@ timely equal "scheme before the kill" "$seen" mixed
 vs_mount
 plays
 await 90 stored_as "$film" replicate:3
-await 30 status_is .repair.state idle # all is counted
+finally_is .repair.state idle # all is counted
 plays
 
 # What cannot be done is refused, and says why.

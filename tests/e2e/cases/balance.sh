@@ -17,7 +17,7 @@ await 60 status_is "$EQUALLY_FULL" true
 reads_back "all disks hold the same"
 equal "state" "$(vs_status '"\(.state) \(.chunks_degraded)"')" "ok 0"
 vs_remount
-await 60 status_is .repair.state idle
+finally_is .repair.state idle
 equal "moves after that" "$(vs_status .repair.chunks_moved)" 0
 
 # So does one that a mount is given by an option.

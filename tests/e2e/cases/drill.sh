@@ -8,7 +8,7 @@ vs_mount --repair-after 1
 cp "$WORK"/* "$MNT/inbox/"
 for i in 1 2 3 4; do published "$MNT/film$i.mkv"; done
 await_full_redundancy
-await "$PATIENCE_S" status_is .repair.state idle
+finally_is .repair.state idle
 healed=$(vs_status .repair.chunks_healed)
 
 logged() { [ "$(grep -c "$1" "$DATA/vstackfs.log")" -eq "$2" ]; } # logged PATTERN COUNT

@@ -10,9 +10,8 @@ at_exit() {
 node_has() {
     status_is ".nodes[] | select(.id == \"$1\") | $2" "$3"
 }
-# stays_up NODE: the repair looks at the nodes every 2 s.
-stays_up() {
-    sleep 5
+stays_up() { # NODE
+    run_workers
     node_has "$1" .state up || fail "$1 is being drained"
 }
 

@@ -11,7 +11,8 @@ device_of() { findmnt -no SOURCE "$DATA/nodes/$1"; }
 library_on_disks ext4
 set_disk_type ssd n4
 vs_mount
-await "$PATIENCE_S" disks_are_scrubbed # A scrub would notice it, too.
+run_workers
+disks_are_scrubbed # A scrub would notice it, too.
 NODES=(n1 n2 n3 n5)
 fall_asleep 0 cached
 
@@ -23,7 +24,7 @@ await "$PATIENCE_S" node_is n5 down
 # ---- only a read shows that an SSD is dead ----
 : >"$DISKS/n4.dead"
 await "$PATIENCE_S" node_is n4 down
-sleep 3 # It is not reopened from the page cache.
+run_workers # It is not reopened from the page cache.
 equal "state of the dead disk" "$(node_state n4)" down
 for node in n1 n2 n3; do exists "$DISKS/$node.asleep"; done
 rm "$DISKS/n4.dead"

@@ -22,7 +22,7 @@ scrub_and_repair() {
     damage
     vs_mount
     vs scrub n1 --mount "$MNT"
-    await "$PATIENCE_S" status_is '.repair.chunks_healed >= 2 and .chunks_degraded == 0 and .nodes[0].scrub_percent == null' true
+    finally_is '.repair.chunks_healed >= 2 and .chunks_degraded == 0 and .nodes[0].scrub_percent == null' true
 }
 
 vs_mount

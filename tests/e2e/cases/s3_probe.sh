@@ -87,6 +87,6 @@ large_objects_are() { [ "$(find "$CASE_DIR/s3/films" -name 'mixed*' -size +32k |
 large_objects_are 0 || fail "the bucket has a part of a film that belongs onto disks"
 vs redundancy set "$MNT" replicate:1@bucket
 await 90 large_objects_are $(($(vs_info "$MNT/mp4last" .chunks) + 1))
-await "$PATIENCE_S" status_is .repair.state idle
+finally_is .repair.state idle
 vs_remount --key-file "$WORK/key" -o read-policy=naive # no store is asked only to measure it
 costs_two mp4last

@@ -16,8 +16,8 @@ for n in 2 4; do
 done >"$CASE_DIR/damage.log"
 began=$(date +%s)
 vs_mount
-await 120 status_is "[.nodes[] | select(.id == \"n2\" or .id == \"n4\") | .verified_s >= $began] | all" true
-await 60 status_is '.repair.chunks_healed > 0 and .repair.state == "idle" and .bad_fragments == 0' true
+finally_is "[.nodes[] | select(.id == \"n2\" or .id == \"n4\") | .verified_s >= $began] | all" true
+finally_is '.repair.chunks_healed > 0 and .repair.state == "idle" and .bad_fragments == 0' true
 vs_umount
 
 # So any two other stores may be lost now.

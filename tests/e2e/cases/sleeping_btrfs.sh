@@ -9,7 +9,8 @@ grep -qw btrfs /proc/filesystems || modprobe btrfs || skip "the kernel has no bt
 library_on_disks btrfs
 for node in "${NODES[@]}"; do setfattr -n user.vstack.standby -v 5 "$DATA/nodes/$node"; done
 vs_mount
-await "$PATIENCE_S" disks_are_scrubbed
+run_workers
+disks_are_scrubbed
 
 # btrfs or a background job can use a disk at any time, so the measurement is awaited. A read that counted as activity
 # would spoil every one of them.

@@ -21,8 +21,9 @@ equal "degraded chunks" "$(vs_status .chunks_degraded)" 0
 same "$WORK/video" "$MNT/second"
 
 # The node's own I/O can meet the pause first: on n3 the write of the disk's history, on n4 the probe's read.
-await "$PATIENCE_S" log_is_written
-await "$PATIENCE_S" disks_are_scrubbed
+run_workers
+log_is_written
+disks_are_scrubbed
 sync_disks
 rm "$DISKS"/*.woken
 NODES=(n3 n4)

@@ -65,7 +65,7 @@ make_bytes "$WORK/small" $((INLINE + 1))
 await "$PATIENCE_S" cp "$WORK/small" "$MNT/small"
 for n in $(seq 150); do cp "$WORK/small" "$MNT/small-$n"; done
 vs_remount
-await "$PATIENCE_S" status_is '"\(.repair.state) \(.chunks_degraded) \(.tolerates.disks)"' "idle 0 2"
+finally_is '"\(.repair.state) \(.chunks_degraded) \(.tolerates.disks)"' "idle 0 2"
 equal "chunks converted or moved" "$(vs_status '.repair | .chunks_recoded + .chunks_moved')" 0
 equal "state of a late file" "$(vs_info "$MNT/video-20" .state)" "$(vs_info "$MNT/video-0" .state)"
 refute grep -E 'repairing|rebalancing' "$DATA/vstackfs.log"
