@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 /* ---- a cluster from vstackfs setup ---- */
@@ -55,6 +54,7 @@ static int run_setup(struct recover *rec)
 
     if (out >= 0)
         (void)dup2(STDERR_FILENO, STDOUT_FILENO);
+    rec->options.confirm = confirm_setup;
     r = setup_recover(&rec->options, &rec->result, rec->why);
     salvage_view_clear(&rec->view);
     fflush(stdout);
@@ -183,8 +183,9 @@ static bool find_own_directory(const struct recover *rec, char ret[RECOVER_DIR_B
     return false;
 }
 
-static int make_plan(struct recover *rec)
+static int make_plan(void *arg, struct recover_plan *ret)
 {
+    struct recover *rec = arg;
     const char *given = rec->cli->dir != NULL ? rec->cli->dir : rec->cli->data;
     char own[RECOVER_DIR_BYTES];
     struct recover_findings found;
@@ -206,6 +207,7 @@ static int make_plan(struct recover *rec)
         return recover_fail(
             rec, r, "%.300s has no usable metadata of this library; leave out --keep", rec->data);
     rec->action = (enum recover_action)r;
+    recover_describe_plan(rec, ret);
     return 0;
 }
 
@@ -244,62 +246,34 @@ static int check_rebuild(struct recover *rec)
     return 0;
 }
 
-/* Lock a data directory that had no lock file. If it has one now, a mount has been here since. */
-static int lock_new_data(struct recover *rec)
+static int confirm_local(void *arg, const struct recover_plan *plan, char why[VS_WHY_BYTES])
 {
-    char path[CLI_PATH_BYTES];
-    int r = data_path_make(rec->data);
+    struct recover *rec = vs_container_of(arg, struct recover, view);
+    int r;
 
-    if (r == 0) {
-        rec->lock_fd =
-            open(recover_path(rec, "lock", path), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-        if (rec->lock_fd < 0 || flock(rec->lock_fd, LOCK_EX | LOCK_NB) < 0)
-            r = -errno;
-    }
-    /* If the recovery fails, a mount must not begin an empty library here. */
-    if (r == 0)
-        r = data_path_make(recover_path(rec, "staging", path));
-    if (r == -EEXIST || r == -EWOULDBLOCK)
-        return recover_fail(rec, r,
-                            "a mount has started in %.300s; stop it, and run this command "
-                            "again",
-                            rec->data);
-    if (r < 0)
-        return recover_fail(rec, r,
-                            "cannot write to %.300s: %s; give another directory with --data",
-                            rec->data, vs_err_text(r));
-    return 0;
-}
-
-static int carry_out(struct recover *rec)
-{
-    const struct cli_args *a = rec->cli;
-    int r = rec->action == RECOVER_REPLACE ? 0 : check_rebuild(rec);
-
-    if (r == 0)
-        r = ask_consent(a, rec->why);
-    if (r < 0)
-        return r;
-    if (rec->action == RECOVER_REPLACE)
-        return a->dry_run ? 0 : recover_replace(rec);
-    if (!a->dry_run && rec->metas[0].id == 0 && rec->lock_fd < 0)
-        r = lock_new_data(rec);
-    return r < 0 ? r : recover_rebuild(rec);
+    recover_show_findings(rec);
+    recover_show_plan(rec, plan);
+    if (plan->action == RECOVER_NOTHING)
+        return 0;
+    r = plan->action == RECOVER_REPLACE ? 0 : check_rebuild(rec);
+    return r < 0 ? r : ask_consent(rec->cli, why);
 }
 
 static int run_local(struct recover *rec)
 {
-    int r = make_plan(rec);
+    static const struct recover_site site = { .plan = make_plan,
+                                              .prepare = recover_prepare,
+                                              .back_up = recover_back_up,
+                                              .examine = recover_examine,
+                                              .finish = recover_finish,
+                                              .install = recover_install };
+    int r;
 
-    if (r < 0)
-        return r;
-    recover_show_findings(rec);
-    recover_show_plan(rec, &(struct recover_plan){ .state = rec->state,
-                                                   .action = rec->action,
-                                                   .node_count = rec->node_count,
-                                                   .data = rec->data });
-    if (rec->action != RECOVER_NOTHING)
-        r = carry_out(rec);
+    rec->options.confirm = confirm_local;
+    r = recover_run(&site, rec, &rec->options, &rec->result, rec->why);
+    salvage_view_clear(&rec->view);
+    if (rec->set_aside != NULL)
+        vs_json_set(rec->report, "set_aside", vs_take(&rec->set_aside));
     if (r != 0 || rec->cli->dry_run)
         return r;
     if (rec->has_result)
@@ -359,7 +333,6 @@ int cli_recover(struct cli_args *a)
                                              .backup = a->backup,
                                              .report = salvage_view_event,
                                              .progress = salvage_view_progress,
-                                             .confirm = confirm_setup,
                                              .arg = &rec->view };
     code = report(rec, is_for_setup(a) ? run_setup(rec) : run_local(rec));
     survey_close(rec);

@@ -6,14 +6,15 @@
  * beside the old, and only then are the directories renamed. Failure: until those renames nothing
  * has changed, and after an interruption the same command starts again. Nodes are only read.
  *
- * A cluster from vstackfs setup is recovered by fs/admin/setup/setup.h. The rest of this header is
- * private to the files recover*.c. After an error `why` is a sentence, or "" if it was printed. */
+ * fs/admin/setup/recover_driver.h runs the steps. The rest of this header is its site for one
+ * machine, and private to the files recover*.c. After an error `why` is a sentence, or "" if it was
+ * printed. */
 #ifndef VS_FS_ADMIN_COMMANDS_RECOVER_H
 #define VS_FS_ADMIN_COMMANDS_RECOVER_H
 
 #include "fs/admin/cluster/cluster_run.h"
 #include "fs/admin/commands/salvage.h"
-#include "fs/admin/setup/recover_plan.h"
+#include "fs/admin/setup/recover_driver.h"
 #include "fs/admin/setup/units.h"
 #include "meta/history/lineage.h"
 #include "meta/history/salvage_mark.h"
@@ -24,7 +25,6 @@
 cli_fn cli_recover;
 
 #define RECOVER_DIR_BYTES 2048
-#define RECOVER_UNCHANGED "; nothing was changed"
 
 #define recover_fail(rec, err, ...) vs_explain(err, (rec)->why, __VA_ARGS__)
 
@@ -75,6 +75,7 @@ struct recover {
     struct recover_hints hints;
     struct vs_id library;
     const struct found_node *nodes[NODE_SEARCH_MAX]; /* those that are used */
+    const char *places[NODE_SEARCH_MAX];             /* their paths */
     unsigned node_count;
 
     enum recover_state state;
@@ -86,7 +87,8 @@ struct recover {
     struct salvage_view view;
     struct salvage_result result;
     bool has_result, is_changed, has_former_machine;
-    struct vs_json *report; /* for --json */
+    struct vs_json *report;    /* for --json */
+    struct vs_json *set_aside; /* array of paths, for `report`; NULL before a rebuild */
     char why[VS_WHY_BYTES];
 };
 
@@ -121,10 +123,15 @@ bool recover_member_place(const struct recover *rec, const struct ns_node *membe
 const struct found_node *recover_member_node(const struct recover *rec,
                                              const struct ns_node *member);
 
-/* ---- recover_build.c: the actions ---- */
+/* ---- recover_build.c: the site's steps after the plan; `arg` is the struct recover ---- */
 
-int recover_replace(struct recover *rec);
-int recover_rebuild(struct recover *rec); /* any other action, also as a dry run */
+/* Write what the driver needs to know, once `action` is chosen. */
+void recover_describe_plan(struct recover *rec, struct recover_plan *ret);
+int recover_prepare(void *arg);
+int recover_back_up(void *arg, struct recover_backup *ret);
+int recover_examine(void *arg);
+int recover_finish(void *arg);
+int recover_install(void *arg);
 
 /* ---- recover_view.c: these print, or with --json add to `report` ---- */
 

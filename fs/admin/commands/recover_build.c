@@ -1,24 +1,20 @@
-/* recover_build: builds new metadata in DIR.new beside each directory DIR, and then renames them.
- *
- * A salvage can take days, so the replicas of a cluster share one: its result is backed up, and
- * restored for each. The only directories that are removed are those that this command has made. */
+/* recover_build: has the new metadata built in DIR.new beside each directory DIR, and then renames
+ * them. */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/recover.h"
-#include "fs/admin/setup/directory.h"
 #include "fs/admin/setup/machine_record.h"
-#include "fs/mount/start/read_only.h"
+#include "fs/mount/start/path.h"
 #include "meta/names/store.h"
-#include "meta/replica/replica.h"
 #include "meta/report/connection.h"
 #include "meta/rescue/history_mark.h"
-#include "meta/rescue/rebuild.h"
 #include "meta/rescue/restore_nodes.h"
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 
 static const char *staged_dir(const struct recover_meta *m, char ret[CLI_PATH_BYTES])
 {
@@ -26,19 +22,7 @@ static const char *staged_dir(const struct recover_meta *m, char ret[CLI_PATH_BY
     return ret;
 }
 
-static void discard_staged(const struct recover_meta *m)
-{
-    char dir[CLI_PATH_BYTES], acceptor[CLI_PATH_BYTES + 16], ignored[VS_WHY_BYTES];
-
-    staged_dir(m, dir);
-    VS_ASSERT(strcmp(dir, m->dir) != 0);
-    snprintf(acceptor, sizeof(acceptor), "%s/acceptor", dir);
-    (void)ns_store_remove(dir);
-    (void)kv_rocks_remove(acceptor);
-    (void)directory_remove(dir, ignored); /* The next run sets aside what is left. */
-}
-
-static int set_aside(struct recover *rec, const char *path, struct vs_json *list)
+static int set_aside(struct recover *rec, const char *path)
 {
     char kept[CLI_PATH_BYTES];
 
@@ -49,30 +33,97 @@ static int set_aside(struct recover *rec, const char *path, struct vs_json *list
     if (kept[0] == '\0')
         return 0;
     rec->is_changed = true;
-    vs_json_add_text(list, kept);
+    vs_json_add_text(rec->set_aside, kept);
     if (!rec->cli->json)
         printf("%s is kept as %s\n", path, kept);
     fflush(stdout);
     return 0;
 }
 
-/* ---- backup and restore ---- */
+/* ---- the plan ---- */
 
-static int back_up_directory(struct recover *rec, const char *dir, struct recover_backup *ret)
+static const char *old_metadata(const struct recover *rec)
 {
-    char shadow[SHADOW_PATH_BYTES];
-    const struct meta_replica_config config = { .dir = shadow, .clock = &vs_clock_system };
-    struct meta_client *meta;
-    int r = shadow_create_meta(dir, shadow);
+    for (unsigned i = 0; i < rec->meta_count; i++)
+        if (rec->metas[i].state == RECOVER_OLD || rec->metas[i].state == RECOVER_CURRENT)
+            return rec->metas[i].dir;
+    return NULL;
+}
 
-    if (r == 0)
-        r = meta_replica_alone(&meta, &config);
-    if (r == 0) {
-        r = recover_backup_make(meta, rec->data, ret);
-        meta_client_stop(meta);
+void recover_describe_plan(struct recover *rec, struct recover_plan *ret)
+{
+    _Static_assert(RECOVER_PATH_BYTES == CLI_PATH_BYTES, "a target is a path");
+    for (unsigned i = 0; i < rec->node_count; i++)
+        rec->places[i] = rec->nodes[i]->path;
+    *ret = (struct recover_plan){ .state = rec->state,
+                                  .action = rec->action,
+                                  .data = rec->data,
+                                  .places = rec->places,
+                                  .node_count = rec->node_count,
+                                  .old_metadata = old_metadata(rec),
+                                  .key_file = rec->unit.key_file,
+                                  .target_count = rec->meta_count };
+    for (unsigned i = 0; i < rec->meta_count; i++) {
+        staged_dir(&rec->metas[i], ret->targets[i].dir);
+        ret->targets[i].id = rec->metas[i].id;
     }
-    shadow_remove(shadow);
-    return r;
+    if (rec->options.dry_run) /* DIR.new may be left from an interrupted run. */
+        recover_path(rec, "dry-run", ret->targets[0].dir);
+}
+
+/* ---- before and after the build ---- */
+
+/* Lock a data directory that had no lock file. If it has one now, a mount has been here since. */
+static int lock_new_data(struct recover *rec)
+{
+    char path[CLI_PATH_BYTES];
+    int r = data_path_make(rec->data);
+
+    if (r == 0) {
+        rec->lock_fd =
+            open(recover_path(rec, "lock", path), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        if (rec->lock_fd < 0 || flock(rec->lock_fd, LOCK_EX | LOCK_NB) < 0)
+            r = -errno;
+    }
+    /* If the recovery fails, a mount must not begin an empty library here. */
+    if (r == 0)
+        r = data_path_make(recover_path(rec, "staging", path));
+    if (r == -EEXIST || r == -EWOULDBLOCK)
+        return recover_fail(rec, r,
+                            "a mount has started in %.300s; stop it, and run this command "
+                            "again",
+                            rec->data);
+    if (r < 0)
+        return recover_fail(rec, r,
+                            "cannot write to %.300s: %s; give another directory with --data",
+                            rec->data, vs_err_text(r));
+    return 0;
+}
+
+static int explain_install(struct recover *rec, int r)
+{
+    if (r == 0 || rec->why[0] != '\0')
+        return r;
+    return recover_fail(rec, r,
+                        "cannot install the new metadata in %.300s: %s; run this command again",
+                        rec->data, vs_err_text(r));
+}
+
+int recover_prepare(void *arg)
+{
+    struct recover *rec = arg;
+    char path[CLI_PATH_BYTES];
+    int r = rec->metas[0].id == 0 && rec->lock_fd < 0 ? lock_new_data(rec) : 0;
+
+    VS_ASSERT((rec->state == RECOVER_CURRENT) == (rec->action == RECOVER_MERGE));
+    if (r < 0)
+        return r;
+    rec->set_aside = vs_json_array();
+    if (rec->is_cluster)
+        r = cluster_run_stop(&rec->cluster, rec->why);
+    for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) /* of an interrupted run */
+        r = set_aside(rec, staged_dir(&rec->metas[i], path));
+    return explain_install(rec, r);
 }
 
 /* Only a majority of the replicas has all registers. */
@@ -85,112 +136,63 @@ static int back_up_replicas(struct recover *rec, struct recover_backup *ret)
         rec->why[0] = '\0';
         r = meta_connection_open(&replicas, &rec->cluster.file, rec->cluster.path);
         if (r == 0)
-            r = recover_backup_make(replicas.meta, rec->data, ret);
+            r = recover_back_up_client(replicas.meta, rec->data, ret);
         meta_connection_close(&replicas);
     }
     cluster_run_undo(&rec->cluster);
     return r;
 }
 
-static int back_up_present(struct recover *rec, struct recover_backup *ret)
+int recover_back_up(void *arg, struct recover_backup *ret)
 {
+    struct recover *rec = arg;
+
+    if (rec->options.dry_run) /* It would start the replicas, and their log is on the nodes. */
+        return 0;
     if (rec->meta_count == 1)
-        return back_up_directory(rec, rec->metas[0].dir, ret);
+        return recover_back_up_directory(rec->metas[0].dir, rec->data, ret);
     return back_up_replicas(rec, ret);
 }
 
-static int restore_all(struct recover *rec, const struct recover_backup *backup)
+int recover_examine(void *arg)
 {
-    char into[CLI_PATH_BYTES];
-    struct meta_restored restored;
-    int r = 0;
+    struct recover *rec = arg;
 
-    for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) {
-        const struct meta_restore_config config = { .path = backup->path,
-                                                    .into = staged_dir(&rec->metas[i], into),
-                                                    .id = rec->metas[i].id };
-
-        r = meta_restore(&config, &restored, rec->why);
-    }
-    return r;
-}
-
-/* ---- salvage ---- */
-
-static const char *old_metadata(const struct recover *rec)
-{
-    for (unsigned i = 0; i < rec->meta_count; i++)
-        if (rec->metas[i].state == RECOVER_OLD || rec->metas[i].state == RECOVER_CURRENT)
-            return rec->metas[i].dir;
-    return NULL;
-}
-
-static int salvage(struct recover *rec, const char *into, const struct recover_backup *present)
-{
-    VS_AUTO_FREE const char **places = calloc(rec->node_count, sizeof(*places));
-    struct key_source key = { .file = rec->options.key_file, .may_ask = isatty(STDIN_FILENO) == 1 };
-    struct salvage_config config = recover_salvage_config(&rec->options, present);
-    int r;
-
-    if (places == NULL)
-        return -ENOMEM;
-    if (key.file == NULL)
-        key.file = rec->unit.key_file;
-    for (unsigned i = 0; i < rec->node_count; i++)
-        places[i] = rec->nodes[i]->path;
-    config.dirs = places;
-    config.dir_count = rec->node_count;
-    config.into = into;
-    config.id = rec->metas[0].id;
-    config.key_source = &key;
-    config.base_meta = old_metadata(rec);
-    r = salvage_run(&config, &rec->result, rec->why);
     salvage_view_clear(&rec->view);
-    key_source_wipe(&key);
-    rec->has_result = r == 0;
-    if (r == 0 && !rec->cli->json)
+    rec->has_result = rec->action != RECOVER_KEEP;
+    if (rec->has_result && !rec->cli->json)
         salvage_view_print(&rec->view, &rec->result);
-    return r;
-}
-
-static int salvage_all(struct recover *rec, const struct recover_backup *present)
-{
-    struct recover_backup salvaged = { .fd = -1 };
-    char dir[CLI_PATH_BYTES];
-    int r = salvage(rec, staged_dir(&rec->metas[0], dir), present);
-
-    if (r == 0)
-        r = recover_check_losses(&rec->options, &rec->result, rec->why);
-    if (r < 0 || rec->meta_count == 1)
-        return r;
-    r = back_up_directory(rec, dir, &salvaged);
-    discard_staged(&rec->metas[0]);
-    if (r == 0)
-        r = restore_all(rec, &salvaged);
-    recover_backup_close(&salvaged);
-    return r;
+    return 0;
 }
 
 /* ---- installing ---- */
 
-/* The namespace may name other replicas, and other paths for the nodes. */
+/* The namespace may name other paths for the nodes. */
 static int adapt_staged(struct recover *rec, const struct recover_meta *m)
 {
-    const struct ns_key members = ns_key(NS_T_MEMBERS);
     char dir[CLI_PATH_BYTES];
     struct ns_store store;
     int r = ns_store_open(&store, staged_dir(m, dir), false);
 
     if (r < 0)
         return r;
-    r = meta_rebuild_drop(store.kv, &members);
-    if (r == 0 && !rec->is_cluster)
+    if (!rec->is_cluster)
         r = restore_nodes_record(store.kv, dir, rec->nodes, rec->node_count);
     if (r == 0 && rec->action != RECOVER_KEEP) /* Replicas get it through a restore. */
         r = history_mark_salvaged(store.kv);
     if (r == 0)
         r = kv_flush(store.kv);
     ns_store_close(&store);
+    return r;
+}
+
+int recover_finish(void *arg)
+{
+    struct recover *rec = arg;
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
+        r = adapt_staged(rec, &rec->metas[i]);
     return r;
 }
 
@@ -227,15 +229,15 @@ static int update_cluster_nodes(struct recover *rec)
 
 /* The mark of an unfinished first start would make the next start remove the new metadata. An empty
  * library loses its nodes before its metadata, so that it never looks like one to recover. */
-static int set_aside_leftovers(struct recover *rec, struct vs_json *list)
+static int set_aside_leftovers(struct recover *rec)
 {
     char path[CLI_PATH_BYTES];
-    int r = set_aside(rec, recover_path(rec, "setup", path), list);
+    int r = set_aside(rec, recover_path(rec, "setup", path));
 
     if (r == 0 && rec->state == RECOVER_EMPTY)
-        r = set_aside(rec, recover_path(rec, "nodes", path), list);
+        r = set_aside(rec, recover_path(rec, "nodes", path));
     if (r == 0 && rec->state == RECOVER_EMPTY)
-        r = set_aside(rec, recover_path(rec, "encrypted", path), list);
+        r = set_aside(rec, recover_path(rec, "encrypted", path));
     return r;
 }
 
@@ -262,7 +264,7 @@ static int sync_parent(const char *dir)
 }
 
 /* All old replicas go before a new one comes, so that no interruption mixes the two. */
-static int install(struct recover *rec, struct vs_json *list)
+static int install(struct recover *rec)
 {
     char path[CLI_PATH_BYTES];
     struct recover_meta staged = { .id = rec->metas[0].id };
@@ -274,14 +276,14 @@ static int install(struct recover *rec, struct vs_json *list)
     if (r == 0 && staged.state != RECOVER_CURRENT)
         r = -VS_ECORRUPT;
     if (r == 0)
-        r = rec->is_cluster ? update_cluster_nodes(rec) : set_aside_leftovers(rec, list);
+        r = rec->is_cluster ? update_cluster_nodes(rec) : set_aside_leftovers(rec);
     if (r == 0 && staged.is_encrypted && staged.id == 0) /* The mount then asks for the key. */
         r = text_file_save(recover_path(rec, "encrypted", path), "", 0600);
     if (r == 0)
         r = leave_machine_record(rec, &staged.machine);
     recover_meta_close(&staged);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
-        r = set_aside(rec, rec->metas[i].dir, list);
+        r = set_aside(rec, rec->metas[i].dir);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) {
         const char *dir = rec->metas[i].dir;
 
@@ -292,57 +294,7 @@ static int install(struct recover *rec, struct vs_json *list)
     return r;
 }
 
-static int build(struct recover *rec)
-{
-    struct recover_backup present = { .fd = -1 };
-    int r = rec->action != RECOVER_SALVAGE ? back_up_present(rec, &present) : 0;
-
-    if (r == 0)
-        r = rec->action == RECOVER_KEEP ? restore_all(rec, &present) : salvage_all(rec, &present);
-    recover_backup_close(&present);
-    for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
-        r = adapt_staged(rec, &rec->metas[i]);
-    for (unsigned i = 0; r < 0 && i < rec->meta_count; i++)
-        discard_staged(&rec->metas[i]);
-    if (r < 0 && rec->why[0] == '\0')
-        return recover_fail(rec, r, "cannot build the metadata in %.300s: %s" RECOVER_UNCHANGED,
-                            rec->data, vs_err_text(r));
-    return r;
-}
-
-int recover_rebuild(struct recover *rec)
-{
-    const struct recover_backup none = { .fd = -1 };
-    char path[CLI_PATH_BYTES];
-    struct vs_json *list;
-    int r = 0;
-
-    VS_ASSERT((rec->state == RECOVER_CURRENT) == (rec->action == RECOVER_MERGE));
-    VS_ASSERT(rec->node_count > 0);
-    if (rec->options.dry_run && rec->action == RECOVER_KEEP)
-        return 0;
-    if (rec->options
-            .dry_run) /* A backup would start the replicas, and their log is on the nodes. */
-        return salvage(rec, recover_path(rec, "dry-run", path), &none);
-    if (rec->is_cluster)
-        r = cluster_run_stop(&rec->cluster, rec->why);
-    list = vs_json_array();
-    for (unsigned i = 0; r == 0 && i < rec->meta_count; i++) /* of an interrupted run */
-        r = set_aside(rec, staged_dir(&rec->metas[i], path), list);
-    if (r == 0)
-        r = build(rec);
-    if (r == 0)
-        r = install(rec, list);
-    if (r < 0 && rec->why[0] == '\0')
-        r = recover_fail(rec, r,
-                         "cannot install the new metadata in %.300s: %s; run this command "
-                         "again",
-                         rec->data, vs_err_text(r));
-    vs_json_set(rec->report, "set_aside", list);
-    return r;
-}
-
-int recover_replace(struct recover *rec)
+static int replace_replicas(struct recover *rec)
 {
     bool is_running = false;
     int r = 0;
@@ -361,4 +313,13 @@ int recover_replace(struct recover *rec)
     if (r < 0 || !is_running)
         return r; /* The next `vstackfs up` starts the new replicas. */
     return cluster_run_start(&rec->cluster, true, rec->why);
+}
+
+int recover_install(void *arg)
+{
+    struct recover *rec = arg;
+
+    if (rec->action == RECOVER_REPLACE)
+        return replace_replicas(rec);
+    return explain_install(rec, install(rec));
 }

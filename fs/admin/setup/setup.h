@@ -15,7 +15,7 @@
 #include "common/base/err.h"
 #include "common/cluster/invitation.h"
 #include "fs/admin/setup/list.h"
-#include "fs/admin/setup/recover_plan.h"
+#include "fs/admin/setup/recover_driver.h"
 
 /* NULL means that the user gave none. */
 struct setup_request {

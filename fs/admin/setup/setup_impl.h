@@ -79,21 +79,20 @@ struct recovery_source {
 
 struct recovery {
     const struct recover_options *options;
+    struct setup *setup;
     struct recover_plan plan;
-    uint64_t next_seq; /* of the present metadata, when the plan was made */
-    struct key_source key;
+    uint64_t next_seq;    /* of the present metadata, when the plan was made */
+    const char *key_file; /* that of the mount, or NULL */
     struct recovery_source sources[CLUSTER_NODES_MAX];
+    const char *places[CLUSTER_NODES_MAX]; /* those of `sources` */
     unsigned source_count;
     unsigned replica;
     char dir[MACHINE_PATH_BYTES];
-    bool is_confirmed;
-    bool has_directory; /* `dir` was created, and no list names its replica */
-    struct salvage_result *result;
     struct machine_list salvaged_list; /* the one in the rebuilt metadata */
 };
 
-/* Build `dir` as the plan says, and read `salvaged_list`. A dry run only sets `result`. */
-int setup_rebuild(struct setup *s, struct recovery *rec);
-void setup_rebuild_discard(struct recovery *rec);
+int setup_back_up_present(struct setup *s, struct recover_backup *ret);
+/* Make the rebuilt `dir` usable for this cluster, and read `salvaged_list`. */
+int setup_adapt_rebuilt(struct setup *s, struct recovery *rec);
 
 #endif

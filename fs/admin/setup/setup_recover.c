@@ -1,4 +1,5 @@
-/* setup_recover: replaces all metadata replicas by one that is salvaged from the nodes.
+/* setup_recover: the site of a recovery (fs/admin/setup/recover_driver.h) that replaces all
+ * metadata replicas of a cluster by one that is salvaged from the nodes.
  *
  * Happy path: the checks pass, the replica is salvaged, and the checks pass again. Saving a list
  * with only that replica is the step that cannot be undone. From there the agents finish, even if
@@ -22,7 +23,7 @@
 #define FOLLOW_MS      120000
 #define JOIN_MS        600000 /* A new replica first copies all metadata. */
 #define FOLLOW_POLL_NS (250 * VS_NS_PER_MS)
-#define UNCHANGED      "; nothing was changed"
+#define UNCHANGED      RECOVER_UNCHANGED
 
 /* ---- evidence ---- */
 
@@ -210,8 +211,10 @@ static int choose_replica(struct setup *s, struct recovery *rec)
                       MACHINE_REBUILT_REPLICA_MAX);
 }
 
-static int salvage_once(struct setup *s, struct recovery *rec)
+static int site_plan(void *arg, struct recover_plan *ret)
 {
+    struct recovery *rec = arg;
+    struct setup *s = rec->setup;
     int r = check_replicas(s, rec);
 
     if (r == 0)
@@ -222,41 +225,52 @@ static int salvage_once(struct setup *s, struct recovery *rec)
         return r;
     printf("Rebuilding the metadata from %u of %u nodes\n", rec->source_count, s->list.disk_count);
     fflush(stdout);
-    rec->plan.node_count = rec->source_count;
-    if (!rec->is_confirmed)
-        r = rec->options->confirm(rec->options->arg, &rec->plan, s->why);
-    rec->is_confirmed = r == 0;
-    return r < 0 ? r : setup_rebuild(s, rec);
+    for (unsigned i = 0; i < rec->source_count; i++)
+        rec->places[i] = rec->sources[i].place;
+    *ret = rec->plan;
+    ret->places = rec->places;
+    ret->node_count = rec->source_count;
+    ret->key_file = rec->key_file;
+    snprintf(ret->targets[0].dir, sizeof(ret->targets[0].dir), "%s", rec->dir);
+    ret->targets[0].id = (uint16_t)rec->replica;
+    ret->target_count = 1;
+    return 0;
+}
+
+static int site_back_up(void *arg, struct recover_backup *ret)
+{
+    return setup_back_up_present(((struct recovery *)arg)->setup, ret);
 }
 
 /* A machine that was off may not know all nodes and replica ids. Then the salvaged list does. */
-static int salvage_newest(struct setup *s, struct recovery *rec)
+static int site_examine(void *arg)
 {
-    int r = salvage_once(s, rec);
+    struct recovery *rec = arg;
+    struct setup *s = rec->setup;
+    int r;
 
-    while (r == 0 && rec->salvaged_list.revision > s->list.revision) {
-        puts("The nodes have a newer list of machines; starting again with that one");
-        setup_rebuild_discard(rec);
-        s->list = rec->salvaged_list;
-        r = salvage_once(s, rec);
-    }
-    return r;
+    if (rec->options->dry_run)
+        return 0;
+    r = setup_adapt_rebuilt(s, rec);
+    if (r < 0)
+        return r;
+    if (rec->salvaged_list.revision <= s->list.revision)
+        return check_sources_remain(s, rec);
+    puts("The nodes have a newer list of machines; starting again with that one");
+    s->list = rec->salvaged_list;
+    return RECOVER_PLAN_AGAIN;
 }
 
-static int check_result(struct setup *s, struct recovery *rec)
+static int check_plan_holds(struct setup *s, struct recovery *rec)
 {
-    const struct recover_plan planned = rec->plan;
+    const enum recover_action planned = rec->plan.action;
     const uint64_t next_seq = rec->next_seq;
-    int r = check_sources_remain(s, rec);
+    const int r = check_replicas(s, rec); /* The salvage may have taken days. */
 
-    if (r == 0)
-        r = recover_check_losses(rec->options, rec->result, s->why);
-    if (r == 0)
-        r = check_replicas(s, rec); /* The salvage may have taken days. */
     if (r < 0)
         return r;
     /* The new replica would lack what the mounts have done since the backup. */
-    if (rec->plan.action != planned.action || rec->next_seq != next_seq)
+    if (rec->plan.action != planned || rec->next_seq != next_seq)
         return setup_fail(s, -EBUSY,
                           "the library has changed meanwhile; stop the unit " MOUNT_UNIT " on all "
                           "machines, and run this command again" UNCHANGED);
@@ -276,6 +290,16 @@ static int supersede_replicas(struct setup *s, const struct recovery *rec)
             machine_list_move_disk(&s->list, machine_list_disk(&s->list, rec->sources[i].id), self,
                                    rec->sources[i].place);
     return 0;
+}
+
+static int site_finish(void *arg)
+{
+    struct recovery *rec = arg;
+    int r = check_plan_holds(rec->setup, rec);
+
+    if (r == 0)
+        r = setup_make_directories(rec->setup);
+    return r < 0 ? r : supersede_replicas(rec->setup, rec);
 }
 
 /* ---- the other machines ---- */
@@ -331,8 +355,10 @@ static int await_machines(struct setup *s, struct recovery *rec)
     }
 }
 
-static int start_cluster(struct setup *s, struct recovery *rec)
+static int site_install(void *arg)
 {
+    struct recovery *rec = arg;
+    struct setup *s = rec->setup;
     int r = setup_start_daemons(s);
 
     if (r == 0)
@@ -374,27 +400,11 @@ static int check_machine(struct setup *s, const struct recover_options *q)
     return r < 0 ? r : machine_load_cluster(&s->file, s->why);
 }
 
-static int recover(struct setup *s, struct recovery *rec)
-{
-    int r = check_machine(s, rec->options);
-
-    rec->key.file = rec->options->key_file != NULL ? rec->options->key_file : setup_mount_key(s);
-    rec->key.may_ask = isatty(STDIN_FILENO) == 1;
-    if (r == 0)
-        r = salvage_newest(s, rec);
-    key_source_wipe(&rec->key);
-    if (r < 0 || rec->options->dry_run)
-        return r;
-    r = check_result(s, rec);
-    if (r == 0)
-        r = setup_make_directories(s);
-    if (r == 0)
-        r = supersede_replicas(s, rec);
-    if (r < 0)
-        return r;
-    rec->has_directory = false; /* Even a failed save may have reached the disk. */
-    return start_cluster(s, rec);
-}
+static const struct recover_site site = { .plan = site_plan,
+                                          .back_up = site_back_up,
+                                          .examine = site_examine,
+                                          .finish = site_finish,
+                                          .install = site_install };
 
 int setup_recover(const struct recover_options *options, struct salvage_result *result,
                   char why[VS_WHY_BYTES])
@@ -403,18 +413,19 @@ int setup_recover(const struct recover_options *options, struct salvage_result *
                                             .disk_count = options->disk_count,
                                             .no_mount = true };
     VS_AUTO_FREE struct recovery *rec = calloc(1, sizeof(*rec));
-    struct setup *s;
     int r;
 
     if (rec == NULL)
         return vs_explain(-ENOMEM, why, "out of memory");
     vs_log_set_level(VS_LOG_WARN); /* The steps that it shares with the agent log their progress. */
     rec->options = options;
-    rec->result = result;
-    r = setup_new(&s, &as_setup, NULL, why);
+    r = setup_new(&rec->setup, &as_setup, NULL, why);
     if (r == 0)
-        r = recover(s, rec);
-    setup_rebuild_discard(rec);
-    setup_free(s);
+        r = check_machine(rec->setup, options);
+    if (r == 0 && options->key_file == NULL)
+        rec->key_file = setup_mount_key(rec->setup);
+    if (r == 0)
+        r = recover_run(&site, rec, options, result, why);
+    setup_free(rec->setup);
     return r;
 }
