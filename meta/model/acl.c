@@ -27,6 +27,13 @@ struct entry {
     uint32_t tag, allows, id;
 };
 
+const uint8_t acl_plain[ACL_PLAIN_BYTES] = {
+    VERSION,          0, 0, 0,                         /* head */
+    TAG_OWNER,        0, 0, 0, 0xff, 0xff, 0xff, 0xff, /* u:: */
+    TAG_OWNING_GROUP, 0, 0, 0, 0xff, 0xff, 0xff, 0xff, /* g:: */
+    TAG_OTHER,        0, 0, 0, 0xff, 0xff, 0xff, 0xff, /* o:: */
+};
+
 static struct entry entry_at(const void *acl, size_t at)
 {
     struct vs_rd r = vs_rd_init((const uint8_t *)acl + at, ENTRY_BYTES);
@@ -137,4 +144,89 @@ bool acl_permits(const struct acl_user *who, const struct ns_attr *attr, const v
         }
     }
     return !is_in_group && other_allows;
+}
+
+/* ---- comparing ---- */
+
+#define TAGS_GROUP (TAG_OWNING_GROUP | TAG_GROUP)
+#define ALLOWS_ALL 7u
+
+/* Linux ignores an ACL whose mask is empty. */
+static bool has_entries(const struct acl_rights *r)
+{
+    return acl_is_extended(r->len) && (r->mode & 0070) != 0;
+}
+
+/* Read the next entry that the mask limits, and apply that. *at begins with 0. */
+static bool next_masked(const struct acl_rights *r, size_t *at, struct entry *ret)
+{
+    const uint32_t mask = r->mode >> 3 & ALLOWS_ALL;
+
+    if (!has_entries(r)) {
+        *ret = (struct entry){ TAG_OWNING_GROUP, mask, ID_NONE };
+        return (*at)++ == 0;
+    }
+    *at = *at == 0 ? HEAD_BYTES + ENTRY_BYTES : *at + ENTRY_BYTES;
+    *ret = entry_at(r->acl, *at);
+    ret->allows &= mask;
+    return ret->tag < TAG_MASK;
+}
+
+/* What the user or group of `who` gets at least and at most, depending on its other groups. */
+static void bounds_of(const struct acl_rights *r, struct entry who, uint32_t *ret_least,
+                      uint32_t *ret_most)
+{
+    struct entry e;
+
+    *ret_least = *ret_most = r->mode & ALLOWS_ALL;
+    for (size_t at = 0; next_masked(r, &at, &e);) {
+        if (e.tag == who.tag && (e.tag == TAG_OWNING_GROUP || e.id == who.id)) {
+            *ret_least = *ret_most = e.allows;
+            return;
+        }
+        if ((e.tag & TAGS_GROUP) != 0)
+            *ret_least &= e.allows;
+        /* What a group's members get through another group is compared with that group. */
+        if ((e.tag & TAGS_GROUP) != 0 && who.tag == TAG_USER)
+            *ret_most |= e.allows;
+    }
+}
+
+static bool is_absent_or_valid(const struct acl_rights *r)
+{
+    return r->len == 0 || acl_is_valid(r->acl, r->len);
+}
+
+bool acl_widens(const struct acl_rights *from, const struct acl_rights *to)
+{
+    uint32_t least, most;
+    struct entry e;
+
+    if (!is_absent_or_valid(from) || !is_absent_or_valid(to))
+        return true;
+    if ((to->mode & ~from->mode & 0707) != 0)
+        return true;
+    for (size_t at = 0; next_masked(to, &at, &e);) {
+        bounds_of(from, e, &least, &most);
+        if ((e.allows & ~least) != 0)
+            return true;
+    }
+    for (size_t at = 0; next_masked(from, &at, &e);) {
+        bounds_of(to, e, &least, &most);
+        if ((most & ~e.allows) != 0)
+            return true;
+    }
+    return false;
+}
+
+/* Without a default ACL a umask applies, and with one it does not. Either may be the narrower. */
+bool acl_default_widens(const struct acl_rights *from, const struct acl_rights *to)
+{
+    struct acl_rights a = *from, b = *to;
+
+    if (!acl_is_valid(a.acl, a.len) || !acl_is_valid(b.acl, b.len))
+        return a.len > 0 || b.len > 0;
+    a.mode = acl_mode(a.acl, a.len, 0);
+    b.mode = acl_mode(b.acl, b.len, 0);
+    return acl_widens(&a, &b);
 }

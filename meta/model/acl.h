@@ -35,6 +35,24 @@ bool acl_permits(const struct acl_user *who, const struct ns_attr *attr, const v
  */
 bool acl_is_valid(const void *acl, size_t len);
 
+/* What an inode allows. `len` is 0 without an ACL; otherwise the mode overrides the entries of the
+ * owner, the mask and others. */
+struct acl_rights {
+    uint32_t mode;
+    const void *acl;
+    size_t len;
+};
+
+/* Say whether some user, in whichever groups, may gain access by this change of an inode that keeps
+ * its owner and group. An invalid ACL counts as a gain. */
+bool acl_widens(const struct acl_rights *from, const struct acl_rights *to);
+/* The same for the files that will inherit a default ACL. The modes are ignored. */
+bool acl_default_widens(const struct acl_rights *from, const struct acl_rights *to);
+
+/* The ACL that equals the mode 0. */
+#define ACL_PLAIN_BYTES 28
+extern const uint8_t acl_plain[ACL_PLAIN_BYTES];
+
 /* The following functions take a valid ACL. */
 
 /* Say whether the ACL says more than permission bits can. */

@@ -76,5 +76,6 @@ const struct sim_mutant sim_mutants[] = {
     { 85, "undo", "what is moved out of an archive is not marked", 509 },
     { 86, "undo", "a rewrite under another name does not search the archives", 1 },
     { 87, "undo", "a restored version loses its protection", 132 },
+    { 88, "undo", "an undo widens a mode", 1 },
 };
 const unsigned sim_mutants_count = sizeof(sim_mutants) / sizeof(sim_mutants[0]);

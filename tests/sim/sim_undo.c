@@ -3,6 +3,7 @@
  * - After `undo PATH`, also one that was interrupted and repeated, PATH is as it was at the cut.
  * - No action fails, in any order within its level, except for a name outside PATH that is taken,
  *   or for content that has yielded. Then nothing is removed without force.
+ * - Unless it may widen them, no mode gains a bit, and an undo that leaves a bit out says so.
  * - No name in a separate folder changes, and no setting.
  * - Content that has been below a directory with the policy `hold` survives `trash empty`. */
 #include "tests/sim/sim_undo.h"
@@ -44,6 +45,7 @@ struct undo_sim {
     bool is_protected[CONTENTS_MAX];
     /* Some schedules keep two top folders, between which only hard links are made. */
     bool has_separate_tops, has_yielded, may_yield, may_protect;
+    bool may_widen; /* of the next undo */
 };
 
 static const char *const names[] = { "a", "b", "c" };
@@ -71,13 +73,22 @@ static bool is_within(const char *path, const char *folder)
 /* ---- an undo ---- */
 
 struct outcome {
-    unsigned removed, taken, lost, others;
+    unsigned removed, taken, lost, kept_modes, others;
     bool has_existed;
 };
+
+static uint32_t mode_of(struct undo_sim *s, uint64_t ino)
+{
+    struct past_live *tree = &s->library.live.tree;
+    struct ns_attr attr;
+
+    return tree->getattr(tree, ino, &attr) == 0 ? attr.mode : 0;
+}
 
 static void run_action(struct undo_sim *s, struct action *a, struct outcome *o)
 {
     const bool is_setting = a->kind == ACTION_XATTR && a->record->place.name_len > strlen("user.x");
+    const uint32_t mode_before = mode_of(s, a->ino);
 
     if (is_setting)
         world_violation(s->w, "an undo changes a setting");
@@ -86,10 +97,13 @@ static void run_action(struct undo_sim *s, struct action *a, struct outcome *o)
     world_say(s->w, "  level %zu: action %d of inode %llu, %.*s -> %.*s: %d", a->level, a->kind,
               (unsigned long long)a->ino, (int)a->from.path_len, a->from.path, (int)a->to.path_len,
               a->to.path, a->status);
+    if (!s->may_widen && (mode_of(s, a->ino) & ~mode_before) != 0)
+        world_violation(s->w, "an undo widens the mode %o", mode_before);
     o->removed += a->kind == ACTION_UNLINK && a->status == 0;
     o->taken += a->status == -EEXIST;
     o->lost += a->status == -ENODATA;
-    o->others += a->status < 0;
+    o->kept_modes += a->status == -EKEYREJECTED;
+    o->others += a->status < 0 && a->status != -EKEYREJECTED;
 }
 
 /* Make at most `limit` changes. */
@@ -97,7 +111,9 @@ static struct outcome run_undo(struct undo_sim *s, uint64_t cut, const char *pat
                                size_t limit)
 {
     struct undo_library *l = &s->library;
-    struct undo_request q = { .path = path, .path_len = strlen(path), .is_forced = is_forced };
+    struct undo_request q = {
+        .path = path, .path_len = strlen(path), .is_forced = is_forced, .may_widen = s->may_widen
+    };
     struct action_list list = { .count = 0 };
     struct outcome o = { 0 };
 
@@ -302,12 +318,18 @@ static void note_protected(struct undo_sim *s, const struct undo_tree *tree)
         s->is_protected[n->content] |= n->is_in_archive;
 }
 
-static bool is_same_node(const struct undo_node *a, const struct undo_node *b)
+static bool is_same_node(const struct undo_node *then, const struct undo_node *now,
+                         bool may_be_narrower)
 {
-    return a != NULL && b != NULL && strcmp(a->state, b->state) == 0;
+    if (then == NULL || now == NULL || strcmp(then->state, now->state) != 0)
+        return false;
+    if (may_be_narrower)
+        return (now->attr.mode & ~then->attr.mode) == 0;
+    return now->attr.mode == then->attr.mode;
 }
 
-static void check_equal(struct undo_sim *s, const struct undo_tree *then, const char *path)
+static void check_equal(struct undo_sim *s, const struct undo_tree *then, const char *path,
+                        bool may_be_narrower)
 {
     /* The directories above PATH stay where they are. */
     for (size_t len = 1; len < strlen(path); len += 2) {
@@ -321,10 +343,11 @@ static void check_equal(struct undo_sim *s, const struct undo_tree *then, const 
             return;
     }
     for (unsigned side = 0; side < 2; side++) {
-        const struct undo_tree *a = side ? then : &s->after, *b = side ? &s->after : then;
+        const struct undo_tree *a = side ? then : &s->after;
 
         for (const struct undo_node *n = a->nodes; n < a->nodes + a->count; n++)
-            if (is_within(n->path, path) && !is_same_node(n, node_at(b, n->path)))
+            if (is_within(n->path, path) &&
+                !is_same_node(node_at(then, n->path), node_at(&s->after, n->path), may_be_narrower))
                 world_violation(s->w, "after undo /%s, /%s (%s) %s", path, n->path, n->state,
                                 side ? "is missing or differs" : "is new or differs");
     }
@@ -352,6 +375,7 @@ static void check_undo(struct undo_sim *s)
     const bool is_forced = world_chance(s->w, 30);
     struct outcome o;
 
+    s->may_widen = s->contents % 3 == 0;
     if (world_chance(s->w, 30))
         (void)run_undo(s, then->cut, path, is_forced, below(s, 8));
     o = run_undo(s, then->cut, path, is_forced, SIZE_MAX);
@@ -366,7 +390,15 @@ static void check_undo(struct undo_sim *s)
         return;
     if (o.others > 0 || (!o.has_existed && node_at(then, path) != NULL))
         world_violation(s->w, "undo /%s: %u actions fail", path, o.others);
-    check_equal(s, then, path);
+    check_equal(s, then, path, o.kept_modes > 0);
+    if (o.kept_modes == 0)
+        return;
+    s->may_widen = true;
+    o = run_undo(s, then->cut, path, is_forced, SIZE_MAX);
+    if (o.others + o.kept_modes > 0)
+        world_violation(s->w, "undo /%s cannot restore the modes", path);
+    undo_library_read_tree(&s->library, &s->after);
+    check_equal(s, then, path, false);
 }
 
 static void check_holds(struct undo_sim *s)
@@ -391,6 +423,7 @@ static void undo_setup(void *sys, struct sim_world *w)
     s->w = w;
     s->contents = 0;
     s->has_yielded = false;
+    s->may_widen = true;
     s->focus = world_chance(w, 30) ? (enum focus)below(s, 2) : ON_ALL;
     s->has_separate_tops = world_chance(w, 30);
     s->may_yield = world_chance(w, 25);

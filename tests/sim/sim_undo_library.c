@@ -75,14 +75,14 @@ static bool has_version(struct undo_live *live, const struct trash_record *versi
            read_number(library_of(live), META_CONTENT, version->version_ino, "");
 }
 
-static bool has_xattr(struct undo_live *live, uint64_t ino, const struct trash_record *t)
+static int get_xattr(struct undo_live *live, uint64_t ino, const char *name, size_t len,
+                     struct vs_buf *ret)
 {
-    char name[UNDO_TEXT_BYTES], value[UNDO_TEXT_BYTES];
+    struct meta_req q = { .op = META_GETXATTR, .ino = ino, .name = name, .name_len = len };
+    const int r = ns_read(library_of(live)->kv, &q);
 
-    snprintf(name, sizeof(name), "%.*s", (int)t->place.name_len, t->place.name);
-    read_text(library_of(live), META_GETXATTR, ino, name, value);
-    return strlen(value) == t->value_len &&
-           (t->value_len == 0 || memcmp(value, t->value, t->value_len) == 0);
+    *ret = q.bytes;
+    return r;
 }
 
 static bool may_list(struct undo_live *live, uint64_t dir)
@@ -143,7 +143,7 @@ void undo_library_open(struct undo_library *l, struct sim_world *w)
 {
     undo_library_close(l);
     l->live = (struct undo_live){
-        { live_getattr, live_lookup }, each_name, has_version, has_xattr, may_list, permit
+        { live_getattr, live_lookup }, each_name, has_version, get_xattr, may_list, permit
     };
     l->w = w;
     l->slot = 0;
@@ -165,8 +165,8 @@ static void describe(struct undo_library *l, struct undo_node *n)
     read_text(l, META_GETXATTR, ino, TRASH_POLICY_XATTR, policy);
     n->is_in_archive |= strcmp(policy, "hold") == 0;
     n->content = is_file ? read_number(l, META_CONTENT, ino, "") : 0;
-    snprintf(n->state, sizeof(n->state), "mode %o content %u time %lld x %u y %u", n->attr.mode,
-             n->content, is_file ? (long long)n->attr.mtime.s : 0,
+    snprintf(n->state, sizeof(n->state), "type %o content %u time %lld x %u y %u",
+             n->attr.mode & S_IFMT, n->content, is_file ? (long long)n->attr.mtime.s : 0,
              read_number(l, META_GETXATTR, ino, "user.x"),
              read_number(l, META_GETXATTR, ino, "user.y"));
 }

@@ -1,5 +1,6 @@
 """Modes and POSIX ACLs by the rules of acl(5), and how to read and set them."""
 import errno
+import itertools
 import os
 import struct
 from typing import NamedTuple
@@ -23,6 +24,23 @@ class Permissions(NamedTuple):
     def with_access(self, acl):
         mode = sum(bits << SHIFTS[tag] for tag, bits, _ in acl if tag in SHIFTS) if acl else self.mode
         return self._replace(mode=mode, access=acl)
+
+    def bits_of(self, user, groups):
+        """Return the sets of bits that a user who is not the owner gets at once. NO_ID is the owning group."""
+        mask = self.mode >> 3 & 7
+        entries = self.access if self.access and mask else ((OWNING_GROUP, mask, NO_ID),)
+        own = [bits & mask for tag, bits, who in entries if (tag, who) == (USER, user)]
+        shared = [bits & mask for tag, bits, who in entries if tag in (OWNING_GROUP, GROUP) and who in groups]
+        return own or shared or [self.mode & 7]
+
+    def is_wider_than(self, other):
+        """Try every user and every set of groups that either of them names."""
+        entries = (*self.access, *other.access)
+        users = {None, *(who for tag, _, who in entries if tag == USER)}
+        groups = {NO_ID, *(who for tag, _, who in entries if tag == GROUP)}
+        return any(all(bits & ~had for had in other.bits_of(user, chosen))
+                   for user in users for count in range(len(groups) + 1)
+                   for chosen in itertools.combinations(groups, count) for bits in self.bits_of(user, chosen))
 
     def of_child(self, mode, is_directory=False):
         """Return what an inode gets that is created in this directory."""

@@ -43,15 +43,36 @@ def restore_any(world, dice):
     world.model.deleted = {}
 
 
+def run_undo(world, dice, moment, scope, allowed):
+    """An undo gives nobody more access. If it says so, the command that it names restores the permissions too.
+
+    `allowed` has the permissions of each inode before the undo, and is updated.
+    """
+    command = ('undo', '--since', f'@{moment.time:.6f}')
+    is_binding, output = run_on_some_mount(world, dice, command, scope)
+    seen = world.despite_timeouts(world.scan_permissions)
+    for path, (ino, found) in seen.items():
+        before = allowed.get(ino, found)
+        if found.is_wider_than(before):
+            raise Violation('undo has widened a mode or an ACL', f'{path} has {found}, and had {before}')
+    if 'run: vstackfs undo --permissions' not in output:
+        return is_binding, output
+    # The modes that were narrowed stay if the next command fails.
+    world.model.known_permissions.update(found for _, found in seen.values())
+    is_repetition_binding, _ = run_on_some_mount(world, dice, (*command, '--permissions'), scope)
+    allowed.update(world.despite_timeouts(world.scan_permissions).values())
+    return is_binding and is_repetition_binding, output
+
+
 def undo_past_conflicts(world, dice, moment, scope):
     """Run `undo`, and return whether it had to succeed.
 
     A file cannot move back to a name outside the scope that another file has taken. Only for such names may `undo`
     report a conflict. After the remedy of docs/reference/TRASH_RULES.md, its result must be as exact as any other.
     """
-    command = ('undo', '--since', f'@{moment.time:.6f}')
     taken_names = {path: world.loose[path] for path in moment.vacated_names if scope and path in world.loose}
-    is_binding, output = run_on_some_mount(world, dice, command, scope)
+    allowed = dict(world.model.permissions_by_ino)
+    is_binding, output = run_undo(world, dice, moment, scope, allowed)
     conflicts = sorted(path for path in taken_names if f'-> {path}: another file has this name' in output)
     if not conflicts or not is_binding:
         return is_binding
@@ -63,7 +84,7 @@ def undo_past_conflicts(world, dice, moment, scope):
         os.rename(world.path(path), world.path(f'{CARDS}/{world.checks}-{os.path.basename(path)}'))
     for mount in world.machine.mounts:
         world.await_agreement(mount)
-    return run_on_some_mount(world, dice, command, scope)[0]
+    return run_undo(world, dice, moment, scope, allowed)[0]
 
 
 def undo(world, dice):

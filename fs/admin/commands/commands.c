@@ -289,7 +289,8 @@ const struct cli_command cli_commands[] = {
       "holds every deletion, no-hold holds nothing, off keeps nothing, and inherit removes the "
       "setting.",
       "vstackfs trash policy /mnt/videos/camera no-hold", .finds_mount = true },
-    { "undo", "[PATH]", cli_undo, "--since --damaged --dry-run --force --json --mount",
+    { "undo", "[PATH]", cli_undo,
+      "--since --damaged --permissions --dry-run --force --json --mount",
       "return a folder to an earlier state",
       "Undoes the deletions, overwrites, renames and new files in PATH, or in the whole library, "
       "since TIME. What it removes goes to the trash, so an undo can be undone. If anything "

@@ -157,6 +157,30 @@ static void print_changes(const struct vs_json *j, bool is_dry_run)
         puts("the trash still holds files; check the result, then run `vstackfs trash release`");
 }
 
+static bool keeps_permissions(const struct vs_json *j)
+{
+    for (const struct vs_json *c = vs_json_first(vs_json_get(j, "changes")); c != NULL;
+         c = vs_json_next(c))
+        if (vs_json_get(c, "would_widen") != NULL)
+            return true;
+    return false;
+}
+
+/* The command has a fixed time, because an age would reach less far back when it is run. */
+static void print_permissions_remedy(const struct vs_json *j, const char *mount,
+                                     const struct trash_request *q)
+{
+    char path[CLI_PATH_BYTES + sizeof(q->path)], quoted[CLI_QUOTED_BYTES];
+
+    if (!keeps_permissions(j))
+        return;
+    snprintf(path, sizeof(path), "%s/%s", mount, q->path);
+    printf("to restore the earlier permissions too, run: "
+           "vstackfs undo --permissions --since @%lld.%09u ",
+           (long long)q->since_s, q->since_ns);
+    puts(cli_quote(path, quoted));
+}
+
 static void print_policy(const struct vs_json *j)
 {
     printf("policy: %s", cli_text(j, "policy"));
@@ -205,6 +229,7 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         return cli_print_json(j) != 0 ? 1 : exit_code(j);
     if (q->verb == TRASH_RESTORE || q->verb == TRASH_UNDO) {
         print_changes(j, a->dry_run);
+        print_permissions_remedy(j, mount, q);
     } else if (q->verb == TRASH_POLICY) {
         print_policy(j);
     } else {
@@ -357,8 +382,10 @@ static int undo_damaged(const struct cli_args *a, struct trash_request q)
             code = 1;
             continue;
         }
-        if (!a->json)
+        if (!a->json) {
             print_change_list(j);
+            print_permissions_remedy(j, mount, &q);
+        }
         code |= exit_code(j);
         vs_json_add(undos, j);
     }
@@ -373,7 +400,9 @@ static int undo_damaged(const struct cli_args *a, struct trash_request q)
 
 int cli_undo(struct cli_args *a)
 {
-    struct trash_request q = { .verb = TRASH_UNDO, .is_forced = a->force };
+    struct trash_request q = { .verb = TRASH_UNDO,
+                               .is_forced = a->force,
+                               .may_widen = a->permissions };
     const int64_t now_ns = vs_real_ns(&vs_clock_system);
     const struct timespec now = { now_ns / VS_NS_PER_S, now_ns % VS_NS_PER_S };
     struct timespec since;

@@ -27,7 +27,8 @@ struct action {
     /* ACTION_DUE, 0 or an error. -ENODATA: the content has left the trash; -ECANCELED: not removed,
      * because something else cannot come back; -EMLINK: a version shares chunks with another one;
      * -ERANGE: the file was changed without a version; -ENOKEY: see `has_hidden_changes`;
-     * -EHOSTUNREACH: a mount that does not respond may be writing the file. */
+     * -EHOSTUNREACH: a mount that does not respond may be writing the file;
+     * -EKEYREJECTED: the old owner, mode or ACL would give more access than the present ones. */
     int status;
     uint64_t ino;
     uint64_t order;                    /* within a level, higher ones come first */

@@ -203,7 +203,7 @@ static void plan_xattrs(struct undo *u, struct action a, const struct subject *f
                 earlier = undo_next_holder(u, earlier);
             a.record = undo_record(u, s->events[n].seq);
             if (earlier == s && !is_setting(&a.record->place) &&
-                !u->live->has_xattr(u->live, a.ino, a.record))
+                !undo_has_xattr(u, a.ino, a.record))
                 add_permitted(u, a, now);
         }
     }
@@ -212,19 +212,16 @@ static void plan_xattrs(struct undo *u, struct action a, const struct subject *f
 static void plan_attributes(struct undo *u, struct action a, const struct subject *first,
                             const struct ns_attr *now, bool has_planned_mtime)
 {
+    const size_t first_xattr = u->list->count;
     struct ns_attr then = *now;
     bool has_other_mtime;
 
+    plan_xattrs(u, a, first, now);
     a.kind = ACTION_ATTR;
     a.record = undo_record(u, first->events->seq);
     past_attributes(a.record, first->events, first->event_count, &then);
     has_other_mtime = then.mtime.s != now->mtime.s || then.mtime.ns != now->mtime.ns;
-    if (then.mode != now->mode)
-        a.set |= NS_SET_MODE;
-    if (then.uid != now->uid)
-        a.set |= NS_SET_UID;
-    if (then.gid != now->gid)
-        a.set |= NS_SET_GID;
+    undo_plan_permissions(u, first_xattr, &a, &then, now);
     if (has_other_mtime && !has_planned_mtime && !S_ISDIR(now->mode))
         a.set |= NS_SET_MTIME | NS_SET_ATIME;
     if (a.set != 0)
@@ -250,7 +247,6 @@ static void plan_inode(struct undo *u, const struct subject *s)
     a.to = name->at;
     a.mtime = undo_record(u, first->events->seq)->mtime;
     has_planned_mtime = plan_content(u, a, s, &now);
-    plan_xattrs(u, a, first, &now);
     plan_attributes(u, a, first, &now, has_planned_mtime);
 }
 

@@ -8,6 +8,7 @@
 #ifndef VS_FS_MOUNT_PAST_UNDO_H
 #define VS_FS_MOUNT_PAST_UNDO_H
 
+#include "common/base/buf.h"
 #include "fs/mount/past/action.h"
 
 /* Returns true to end the listing. */
@@ -20,8 +21,9 @@ struct undo_live {
     void (*each_name)(struct undo_live *live, uint64_t dir, undo_name_fn *fn, void *arg);
     /* Whether the file has the content of this version now. */
     bool (*has_version)(struct undo_live *live, const struct trash_record *version);
-    /* Whether the inode has the old value in this record of an extended attribute. */
-    bool (*has_xattr)(struct undo_live *live, uint64_t ino, const struct trash_record *t);
+    /* The caller closes `ret`, also after an error. -ENODATA: there is no such attribute. */
+    int (*get_xattr)(struct undo_live *live, uint64_t ino, const char *name, size_t len,
+                     struct vs_buf *ret);
     /* What is in a directory that the user may not list is left out of the plan. */
     bool (*may_list)(struct undo_live *live, uint64_t dir);
     /* Return ACTION_DUE, or why the user may not do this. `now` is NULL for a change of names. */
@@ -37,6 +39,7 @@ struct undo_request {
     size_t path_len;
     bool is_log_incomplete; /* It does not reach back to TIME. */
     bool is_forced;         /* Remove newer files even if something cannot come back. */
+    bool may_widen;         /* Restore owners, modes and ACLs even if they give more access. */
 };
 
 /* Add the actions, which point into the request, to `ret`; action_list_order() orders them.

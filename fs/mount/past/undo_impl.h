@@ -69,6 +69,15 @@ struct undo_name *undo_name_at(struct undo *u, struct subject *s, const struct t
 /* Add a name in the scope, unless it has changed. */
 void undo_add_unchanged_name(struct undo *u, struct subject *s, const struct trash_place *at);
 
+/* ---- fs/mount/past/undo_permissions.c ---- */
+
+/* Say whether the inode has the old value in this record of an extended attribute. */
+bool undo_has_xattr(const struct undo *u, uint64_t ino, const struct trash_record *t);
+/* Make the ATTR action `a`, which is not listed yet, set the owner and mode. The actions from
+ * `first` on are the inode's XATTR actions, which this may change or remove. */
+void undo_plan_permissions(struct undo *u, size_t first, struct action *a,
+                           const struct ns_attr *then, const struct ns_attr *now);
+
 /* ---- fs/mount/past/undo_walk.c ---- */
 
 /* Search the scope for the names of the subjects with `needs_walk`. */

@@ -24,7 +24,8 @@ enum trash_verb {
 };
 
 struct trash_request {
-    uint32_t verb;       /* enum trash_verb */
+    uint16_t verb;       /* enum trash_verb */
+    uint16_t may_widen;  /* UNDO: restore owners, modes and ACLs even if they give more access */
     uint32_t is_dry_run; /* RESTORE, UNDO */
     union {
         int64_t since_s;   /* UNDO */

@@ -120,6 +120,9 @@ static const char *action_error(const struct action *a)
         return "some changes are in directories that you may not list; root can undo them";
     case -ECANCELED:
         return "not removed, because something else cannot come back; --force removes it";
+    case -EKEYREJECTED:
+        return "its earlier owner, mode or ACL would give more access, and is restored only by "
+               "vstackfs undo --permissions";
     case -EMLINK:
         return "this version shares data with another one; restore it in place with vstackfs undo";
     case -EEXIST:
@@ -159,6 +162,8 @@ static void actions_json(const struct plan *p, struct vs_json *response)
             vs_json_set_text(j, "error", action_error(a));
         if (a->is_numbered || a->status == -EEXIST)
             vs_json_set_bool(j, "name_taken", true);
+        if (a->status == -EKEYREJECTED)
+            vs_json_set_bool(j, "would_widen", true);
         failed += a->status < 0;
         changed += a->status >= 0;
         vs_json_add(list, j);

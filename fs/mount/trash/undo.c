@@ -60,18 +60,15 @@ static bool has_version(struct undo_live *live, const struct trash_record *versi
     return version_is_current(plan_of(live), version);
 }
 
-static bool has_xattr(struct undo_live *live, uint64_t ino, const struct trash_record *t)
+static int get_xattr(struct undo_live *live, uint64_t ino, const char *name, size_t len,
+                     struct vs_buf *ret)
 {
     struct plan *p = plan_of(live);
-    struct meta_req q = {
-        .op = META_GETXATTR, .ino = ino, .name = t->place.name, .name_len = t->place.name_len
-    };
+    struct meta_req q = { .op = META_GETXATTR, .ino = ino, .name = name, .name_len = len };
     const int r = plan_check(p, meta_call(p->fs->meta, &q));
-    const bool has_value = r == 0 && q.bytes.len == t->value_len &&
-                           (t->value_len == 0 || memcmp(q.bytes.data, t->value, t->value_len) == 0);
 
-    vs_buf_close(&q.bytes);
-    return (t->flags & TRASH_F_ABSENT) != 0 ? r == -ENODATA : has_value;
+    *ret = q.bytes;
+    return r;
 }
 
 /* ---- permissions ---- */
@@ -150,7 +147,7 @@ int plan_undo(struct plan *p)
     struct present present = { .live = { .tree = { live_getattr, live_lookup },
                                          .each_name = each_name,
                                          .has_version = has_version,
-                                         .has_xattr = has_xattr,
+                                         .get_xattr = get_xattr,
                                          .may_list = may_list,
                                          .permit = permit },
                                .p = p };
@@ -159,7 +156,8 @@ int plan_undo(struct plan *p)
                               .path = p->q->path,
                               .path_len = p->path_len,
                               .is_log_incomplete = plan_lacks_history(p),
-                              .is_forced = p->q->is_forced != 0 };
+                              .is_forced = p->q->is_forced != 0,
+                              .may_widen = p->q->may_widen != 0 };
     int r;
 
     for (; q.record_count > 0 && q.records->seq < p->cut; q.records++)

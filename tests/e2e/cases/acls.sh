@@ -98,7 +98,7 @@ chmod 600 tree/sub/film.ts
 setfacl -m u:4243:rw,m::rw tree/sub/film.ts tree/plain
 setfacl -b tree/sub
 rm tree/other
-vs undo --since "$since" "$MNT/tree"
+vs undo --permissions --since "$since" "$MNT/tree"
 acls tree | diff "$WORK/tree.acls" -
 echo rewritten >tree/sub/film.ts
 trash restore "$MNT/tree/sub/film.ts"

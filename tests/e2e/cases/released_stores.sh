@@ -144,7 +144,7 @@ for released in "$ROOT"/tests/released/*/trash.tar.xz; do
     unpack "$released"
     DATA=$CASE_DIR/trash
     vs_mount
-    vs undo --since "$(cat "${released%.tar.xz}.since")" "$MNT" >"$CASE_DIR/said"
+    vs undo --permissions --since "$(cat "${released%.tar.xz}.since")" "$MNT" >"$CASE_DIR/said"
     tree | diff "${released%.tar.xz}.manifest" -
     equal "user.mine after an undo" "$(getfattr --absolute-names --only-values -n user.mine "$MNT/tvshow.nfo")" kept
     vs_umount

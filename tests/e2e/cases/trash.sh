@@ -88,16 +88,16 @@ since=$(now)
 wreck_library "$MNT"
 echo changed >"$MNT/elsewhere"
 tree_of "$MNT" >"$WORK/wrecked"
-vs undo --since "$since" --dry-run "$MNT/show" >"$WORK/plan"
+vs undo --permissions --since "$since" --dry-run "$MNT/show" >"$WORK/plan"
 grep -q '^rename  *renamed -> show$' "$WORK/plan" || fail "the plan: $(cat "$WORK/plan")"
 same_tree "after a dry run" "$MNT" "$WORK/wrecked"
-began=$(vs undo --since "$since" --json "$MNT/show" | jq -r .began)
+began=$(vs undo --permissions --since "$since" --json "$MNT/show" | jq -r .began)
 same_tree "after an undo" "$MNT/show" "$WORK/before"
 equal "a file outside the folder" "$(cat "$MNT/elsewhere")" changed
 equal "changes of a second undo" "$(vs undo --since "$since" --json "$MNT/show" | jq .changed)" 0
-vs undo --since "$began" --mount "$MNT" >/dev/null
+vs undo --permissions --since "$began" --mount "$MNT" >/dev/null
 same_tree "after the undo of the undo" "$MNT" "$WORK/wrecked"
-vs undo --since "$since" "$MNT" >/dev/null
+vs undo --permissions --since "$since" "$MNT" >/dev/null
 
 # Versions share chunks with the file; emptying must delete all others, and none of these.
 trash empty >/dev/null

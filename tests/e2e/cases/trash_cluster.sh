@@ -18,7 +18,7 @@ exec 4<"$MNT/$snapshot/show/big"
 wreck_library "$other"
 same_tree "a snapshot, on the other mount" "$other/$snapshot" "$WORK/before"
 cl_kill9_metas "$(cl_leader)"
-await "$PATIENCE_S" vs undo --since "$since" "$MNT"
+await "$PATIENCE_S" vs undo --permissions --since "$since" "$MNT"
 await "$PATIENCE_S" same_tree "after an undo" "$MNT" "$WORK/before"
 await "$PATIENCE_S" same_tree "after an undo, on the other mount" "$other" "$WORK/before"
 same "$WORK/big" <(cat <&4)

@@ -35,5 +35,5 @@ rm -r "$DATA/meta" "$DATA"/nodes/n[34]
 vs salvage --from "$DATA" --from "$CASE_DIR/new-n1" --from "$CASE_DIR/new-n2" --into "$DATA/meta" \
     --key-file "$WORK/key" >"$WORK/said" || fail "salvage: $(cat "$WORK/said")"
 vs_mount --key-file "$WORK/key"
-vs undo --since "$since" "$MNT" >/dev/null
+vs undo --permissions --since "$since" "$MNT" >/dev/null
 same_tree "after salvage and undo" "$MNT" "$WORK/before"
