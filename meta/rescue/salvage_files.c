@@ -117,6 +117,28 @@ static void merge_close(struct merge *m)
     free(m->released);
 }
 
+struct ns_new_content salvage_commit_content(const struct file_about *about,
+                                             const struct mf_head *head,
+                                             const struct mf_chunk *chunks, size_t count)
+{
+    struct ns_new_content content = { .kind = NS_CONTENT_CHUNKS,
+                                      .bytes = about->head,
+                                      .bytes_len = about->head_len,
+                                      .size = head->size,
+                                      .flushed = about->flushed };
+
+    for (size_t i = 0; i < count; i++) {
+        const struct mf_chunk *c = &chunks[i];
+
+        if (vs_id_is_zero(&c->id))
+            continue;
+        content.data_bytes += c->bytes;
+        content.stored_bytes +=
+            (uint64_t)vs_ec_fragment_bytes((size_t)c->bytes, c->red.k) * (c->red.k + c->red.m);
+    }
+    return content;
+}
+
 static int merge_open(struct merge *m)
 {
     int r = mf_head_decode(m->about->head, m->about->head_len, &m->head);
@@ -127,20 +149,7 @@ static int merge_open(struct merge *m)
         r = salvage_head_chunks(m->s, &m->head, &m->chunks, &m->count);
     if (r < 0)
         return r;
-    m->content = (struct ns_new_content){ .kind = NS_CONTENT_CHUNKS,
-                                          .bytes = m->about->head,
-                                          .bytes_len = m->about->head_len,
-                                          .size = m->head.size,
-                                          .flushed = m->about->flushed };
-    for (size_t i = 0; i < m->count; i++) {
-        const struct mf_chunk *c = &m->chunks[i];
-
-        if (vs_id_is_zero(&c->id))
-            continue;
-        m->content.data_bytes += c->bytes;
-        m->content.stored_bytes +=
-            (uint64_t)vs_ec_fragment_bytes((size_t)c->bytes, c->red.k) * (c->red.k + c->red.m);
-    }
+    m->content = salvage_commit_content(m->about, &m->head, m->chunks, m->count);
     return 0;
 }
 

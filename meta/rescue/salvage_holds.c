@@ -236,6 +236,19 @@ int salvage_holds_apply_policy(struct salvage *s, uint64_t first_seq)
                         &(struct marking){ .first_seq = first_seq, .decide = decide_by_policy });
 }
 
+static void decide_always(struct marking *m, struct trash_record *t)
+{
+    (void)m;
+    if (trash_is_item(t))
+        t->flags |= TRASH_F_POLICY;
+}
+
+int salvage_holds_apply_to_all(struct salvage *s, uint64_t first_seq)
+{
+    return salvage_edit(s, records_mark,
+                        &(struct marking){ .first_seq = first_seq, .decide = decide_always });
+}
+
 /* ---- archives ---- */
 
 bool salvage_is_archive(struct kv *ns, uint64_t dir)

@@ -31,6 +31,8 @@ int held_contents_apply(struct salvage *s, const struct held_contents *l);
 uint64_t salvage_trash_next_seq(const struct salvage *s);
 /* Apply the policy `hold` to the changes from this record on. */
 int salvage_holds_apply_policy(struct salvage *s, uint64_t first_seq);
+/* Hold all items from this record on, as that policy does. */
+int salvage_holds_apply_to_all(struct salvage *s, uint64_t first_seq);
 
 bool salvage_is_archive(struct kv *ns, uint64_t dir);
 /* Give our inode the policy `hold` of theirs, or the protection that it has from an archive. */

@@ -124,6 +124,10 @@ int salvage_nodes_record(struct salvage *s);
 /* ---- functions of salvage_files.c ---- */
 /* Add the files that s->history has committed after the end of its log. */
 int salvage_files_add_own(struct salvage *s);
+/* Describe a commit with this head and these chunks for an entry. It points into `about`. */
+struct ns_new_content salvage_commit_content(const struct file_about *about,
+                                             const struct mf_head *head,
+                                             const struct mf_chunk *chunks, size_t count);
 /* An ancestor of the result has decided on the known commits of this block. */
 void salvage_files_claim_known(struct salvage *s, uint64_t block);
 /* Add the files whose commits no history has claimed. */

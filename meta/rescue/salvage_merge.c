@@ -257,6 +257,11 @@ static int name_give(struct item *it, const struct ns_attr *ours, bool moves)
     return name_make(it, &e, &e.name, &e.name_len);
 }
 
+int merge_name_give(struct item *it, const struct ns_attr *ours)
+{
+    return name_give(it, ours, false);
+}
+
 /* ---- files ---- */
 
 bool merge_has_content(struct item *it, uint64_t ino, const struct merge_content *theirs)
@@ -298,7 +303,7 @@ static int file_update(struct item *it, const struct ns_attr *inode, struct merg
                        const struct merge_content *theirs)
 {
     const bool is_same = merge_content_is_same(ours, theirs);
-    int r = is_same ? SHARES_NOTHING : merge_content_sharing(it->m, theirs, ours);
+    int r = is_same ? SHARES_NOTHING : merge_sharing_outside(it->m, theirs, inode->ino);
 
     if (r != SHARES_NOTHING)
         return r < 0 ? r : -EBUSY;
@@ -371,6 +376,8 @@ static int file_compare(struct item *it, const struct ns_attr *inode,
         r = file_overwrite(it, inode, &ours, theirs);
     } else if (r == 0 && (theirs->is_whole || it->attr.version >= inode->version)) {
         r = merge_file_add(it, theirs); /* Otherwise we have replaced and deleted their content. */
+        if (r == -EBUSY && inode->nlink == 0 && theirs->is_whole)
+            r = file_update(it, inode, &ours, theirs);
     }
     merge_content_close(&ours);
     return r;
@@ -404,6 +411,8 @@ static int file_merge(struct item *it)
         r = file_compare(it, &ours, &theirs);
     else if (r == 0 && (theirs.is_whole || !salvage_block_is_given_up(m->s, m->history->block)))
         r = merge_file_add(it, &theirs);
+    if (r == -EBUSY)
+        r = merge_shared_add(it, &theirs, it->attr.ino, true);
     merge_content_close(&theirs);
     return r;
 }

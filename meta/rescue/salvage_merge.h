@@ -39,7 +39,8 @@ struct item {
     struct ns_attr attr;
     uint64_t ours; /* our inode for it; 0 while there is none */
     unsigned depth;
-    bool is_in_trash; /* it gets a name only for a moment */
+    bool is_in_trash;  /* it gets a name only for a moment */
+    bool is_displaced; /* Its directory is gone, so `parent` is the root. */
     struct history_merge *m;
 };
 
@@ -53,11 +54,14 @@ struct merge_content {
 
 /* Close *ret also after an error. */
 int merge_content_read(struct salvage *s, struct kv *ns, uint64_t ino, struct merge_content *ret);
-/* The same for a commit, of which only `ids` and `is_whole` are set. */
+/* The same for a commit. Its `content` is set only if it is whole. */
 int merge_content_of_commit(struct salvage *s, const struct file_about *about,
                             struct merge_content *ret);
 void merge_content_close(struct merge_content *c);
 bool merge_content_is_same(const struct merge_content *a, const struct merge_content *b);
+bool merge_content_overlaps(const struct merge_content *a, const struct merge_content *b);
+/* Add the ids of `other` to those of `c`. */
+int merge_content_unite(struct merge_content *c, const struct merge_content *other);
 
 enum merge_sharing {
     SHARES_NOTHING,
@@ -90,8 +94,19 @@ bool merge_is_news(const struct item *it);
 bool merge_has_content(struct item *it, uint64_t ino, const struct merge_content *theirs);
 /* Add their content as a file of its own. -EBUSY: it shares chunks with one of ours. */
 int merge_file_add(struct item *it, const struct merge_content *theirs);
+/* Give our inode their name, as another link. */
+int merge_name_give(struct item *it, const struct ns_attr *ours);
 /* Report an error as a loss, and return it only if it is fatal. */
 int merge_failure_report(const struct item *it, int r);
+
+/* ---- functions of salvage_merge_shared.c ---- */
+/* Like merge_content_sharing(), for all of ours except the file `ino` and its old versions. */
+int merge_sharing_outside(struct history_merge *m, const struct merge_content *theirs,
+                          uint64_t ino);
+/* Keep their content as an old version of the file whose chunks it shares. If we have deleted that,
+ * it gets the name of `it`. `their_ino` is the file in their history. */
+int merge_shared_add(struct item *it, const struct merge_content *theirs, uint64_t their_ino,
+                     bool holds);
 
 /* ---- functions of salvage_merge_trash.c ---- */
 int merge_trash(struct item *root);

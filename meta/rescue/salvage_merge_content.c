@@ -1,5 +1,6 @@
 /* Compares and replaces the content of files for a merge of two histories. */
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_merge.h"
@@ -81,6 +82,23 @@ int merge_content_read(struct salvage *s, struct kv *ns, uint64_t ino, struct me
     return r;
 }
 
+static int content_describe(const struct salvage *s, const struct file_about *about,
+                            struct ns_new_content *ret)
+{
+    VS_AUTO_FREE struct mf_chunk *chunks = NULL;
+    struct mf_head head;
+    size_t count = 0;
+    int r = mf_head_decode(about->head, about->head_len, &head);
+
+    if (r < 0)
+        return r;
+    r = salvage_head_chunks(s, &head, &chunks, &count);
+    if (r == 0)
+        *ret = salvage_commit_content(about, &head, chunks, count);
+    mf_head_close(&head);
+    return r;
+}
+
 int merge_content_of_commit(struct salvage *s, const struct file_about *about,
                             struct merge_content *ret)
 {
@@ -91,7 +109,7 @@ int merge_content_of_commit(struct salvage *s, const struct file_about *about,
     if (r == 0)
         r = ids_add_head(s, &ret->bytes, &ret->ids, &ret->is_whole);
     ids_sort(&ret->ids);
-    return r;
+    return r == 0 && ret->is_whole ? content_describe(s, about, &ret->content) : r;
 }
 
 void merge_content_close(struct merge_content *c)
@@ -105,6 +123,24 @@ bool merge_content_is_same(const struct merge_content *a, const struct merge_con
 {
     return a->content.kind == b->content.kind && a->bytes.len == b->bytes.len &&
            (a->bytes.len == 0 || memcmp(a->bytes.data, b->bytes.data, a->bytes.len) == 0);
+}
+
+bool merge_content_overlaps(const struct merge_content *a, const struct merge_content *b)
+{
+    for (size_t i = 0; i < a->ids.count; i++)
+        if (ids_have(&b->ids, &a->ids.ids[i]))
+            return true;
+    return false;
+}
+
+int merge_content_unite(struct merge_content *c, const struct merge_content *other)
+{
+    int r = 0;
+
+    for (size_t i = 0; r == 0 && i < other->ids.count; i++)
+        r = ids_add(&c->ids, &other->ids.ids[i]);
+    ids_sort(&c->ids);
+    return r;
 }
 
 static int used_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,

@@ -1,8 +1,9 @@
 /* Merges the trash of another history ("theirs"), after its tree.
  *
  * Happy path: an item that we lack goes to our trash, as a deleted file. A held one returns to the
- * library, and takes its name back from a damaged replacement. A held version that shares chunks
- * with its file becomes a version of ours. Failure: what cannot be merged is reported as lost. */
+ * library, and takes its name back from a damaged replacement. An item that shares chunks
+ * with one of our files becomes a version of that. Failure: what cannot be merged is reported as
+ * lost. */
 #include "common/base/err.h"
 #include "meta/model/trash_age.h"
 #include "meta/names/read.h"
@@ -131,17 +132,15 @@ static int held_file_place(struct trash_merge *x, const struct salvage_name *nam
     return salvage_apply(s, &e, NULL);
 }
 
-static int item_add(struct trash_merge *x)
+static int item_place(struct trash_merge *x)
 {
     struct salvage *s = x->it.m->s;
     struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_UNLINK };
     struct salvage_name name;
-    int r = merge_file_add(&x->it, &x->content);
+    int r;
 
-    if (r == -EBUSY && x->held != NULL && x->t.kind == TRASH_REWRITTEN)
-        return version_merge(x);
-    if (r < 0 || x->it.ours == 0 || salvage_name_of(s, x->it.ours, &name) <= 0)
-        return r;
+    if (x->it.ours == 0 || salvage_name_of(s, x->it.ours, &name) <= 0)
+        return 0;
     if (x->held != NULL)
         return held_file_place(x, &name);
     e.ino = x->it.ours;
@@ -150,6 +149,17 @@ static int item_add(struct trash_merge *x)
     e.name_len = name.len;
     r = salvage_apply(s, &e, NULL);
     return salvage_is_fatal(r) ? r : 0; /* Without a trash the file keeps its name. */
+}
+
+static int item_add(struct trash_merge *x)
+{
+    int r = merge_file_add(&x->it, &x->content);
+
+    if (r != -EBUSY)
+        return r < 0 ? r : item_place(x);
+    if (x->held != NULL && x->t.kind == TRASH_REWRITTEN)
+        r = version_merge(x);
+    return r == -EBUSY ? merge_shared_add(&x->it, &x->content, x->t.ino, x->held != NULL) : r;
 }
 
 static int record_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
@@ -174,7 +184,9 @@ static int record_item(void *arg, const uint8_t *key, size_t key_len, const uint
     if (merge_attr_read(m->theirs, at->dir, &theirs) == 0 &&
         merge_twin_find(m->s->rebuild.ns, &theirs, &ours) && ours.nlink > 0)
         dir.ours = ours.ino;
-    else if (x.held != NULL) /* It appears in the root, and its directory may have been private. */
+    else
+        x.it.is_displaced = true;
+    if (x.it.is_displaced && x.held != NULL) /* Its directory may have been private. */
         x.it.attr.mode &= ~(uint32_t)(S_IRWXG | S_IRWXO);
     x.it.name = at->name_len > 0 ? at->name : nameless;
     x.it.name_len = at->name_len > 0 ? at->name_len : sizeof(nameless) - 1;

@@ -2,8 +2,9 @@
  * (meta/gc/unknown_files.h).
  *
  * Happy path: there is none. One whose deletion a history has recorded gets a TOMB, so that it is
- * no longer listed. Any other becomes a file of its own. Failure: one that is incomplete, or shares
- * chunks with a file, stays on the nodes and in that list. */
+ * no longer listed. Any other becomes a file of its own, or a held version of the file whose chunks
+ * it shares. Failure: one that is incomplete, or cannot be such a version, stays on the nodes and
+ * in that list. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/rescue/salvage_merge.h"
@@ -38,6 +39,20 @@ static int tomb_register(struct salvage *s, const struct salvage_note *n)
     return r;
 }
 
+/* A deleted file that must take the version returns only to its own directory. */
+static int commit_add_version(struct history_merge *m, const struct file_about *about,
+                              const struct merge_content *content)
+{
+    struct item dir = { .ours = about->parent != 0 ? about->parent : UINT64_MAX, .m = m };
+    struct item file = { .parent = &dir,
+                         .name = about->name,
+                         .name_len = about->name_len,
+                         .is_in_trash = true,
+                         .m = m };
+
+    return merge_shared_add(&file, content, about->ino, true);
+}
+
 static int commit_revive(struct history_merge *m, const struct salvage_note *n)
 {
     struct merge_content content;
@@ -49,13 +64,15 @@ static int commit_revive(struct history_merge *m, const struct salvage_note *n)
         r = salvage_files_add_beside(m->s, n);
         if (r == 0)
             r = merge_content_add_used(m, &content);
+    } else if (r == SHARES_SOME && content.is_whole) {
+        r = commit_add_version(m, &n->note.about, &content);
     }
     merge_content_close(&content);
     return salvage_is_fatal(r) ? r : 0;
 }
 
-/* The ids of one owner ascend with time, so the newest of several commits that share chunks wins.
- */
+/* The ids of one owner ascend with time, so the newest of several commits that share chunks becomes
+ * the file. */
 static int commits_revive(struct salvage *s)
 {
     struct history_merge m = { .s = s };

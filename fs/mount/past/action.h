@@ -39,6 +39,7 @@ struct action {
     uint32_t set;                      /* ATTR: enum ns_set */
     bool is_final;                     /* UNLINK: the trash does not keep the file */
     bool is_numbered; /* LINK, EXTRACT: its own name is taken, so `to` is a numbered one */
+    bool is_copy;     /* MOVE: it was an EXTRACT, and moves a copy of the version to its name */
     bool is_parking;  /* MOVE: to a temporary name, to break a cycle; not reported */
 };
 

@@ -107,11 +107,22 @@ void plan_skip_busy(struct plan *p);
 /* Order and make the changes, and set the status of each: fs/mount/trash/apply.c. */
 void plan_apply(struct plan *p);
 
+/* ---- fs/mount/trash/copy.c ---- */
+
+/* Before plan_apply(): copy the versions that share chunks. This takes as long as their bytes. */
+void plan_copy_shared(struct plan *p);
+/* After it. */
+void plan_remove_unused_copies(struct plan *p);
+/* Say whether the file `ino` is such a copy of the version of an EXTRACT. */
+bool version_has_copy(struct plan *p, const struct action *a, uint64_t ino);
+
 /* ---- fs/mount/trash/version.c ---- */
 
 /* Describe the version of a REVERT or EXTRACT. The caller frees ret->ids and ret->current_ids, also
  * after an error, which is the status of the action. */
 int version_prepare(struct plan *p, const struct action *a, struct trash_version *ret);
+/* Return only that status. -EMLINK: the version of an EXTRACT must be copied. */
+int version_check(struct plan *p, const struct action *a);
 /* Before an EXTRACT: take the permissions from the version that its file no longer gives. */
 int version_restrict(struct plan *p, const struct trash_record *t);
 /* Say whether the file has the content of this version now. */

@@ -235,6 +235,26 @@ static void number_name(struct restore *r, struct action *a)
     }
 }
 
+/* A version that was copied stays in the trash, and a repetition must go on to the next one. */
+static bool is_copied_already(struct restore *r, const struct action *a)
+{
+    char name[NS_NAME_BYTES_MAX];
+    size_t len = a->to.name_len;
+    bool is_planned;
+
+    if (a->kind != ACTION_EXTRACT || a->status != ACTION_DUE || r->p->q->id_count > 0)
+        return false;
+    memcpy(name, a->to.name, len);
+    for (unsigned n = 2; n <= NS_NAME_NUMBER_MAX; n++) {
+        const uint64_t ino = name_owner(r, a->to.dir, name, len, &is_planned).ino;
+
+        if (ino == 0 || version_has_copy(r->p, a, ino))
+            return ino != 0;
+        len = ns_name_numbered(a->to.name, a->to.name_len, n, name);
+    }
+    return false;
+}
+
 /* True: nothing more is to be restored. */
 static bool restore_record(struct restore *r, const struct trash_record *t,
                            const struct trash_place *at)
@@ -259,7 +279,7 @@ static bool restore_record(struct restore *r, const struct trash_record *t,
     a.to.dir = parent;
     if (a.to.dir != 0)
         owner = name_owner(r, a.to.dir, a.to.name, a.to.name_len, &is_planned);
-    if (is_planned || (t->kind == TRASH_REMOVED && owner.ino == t->ino))
+    if (is_planned || (t->kind == TRASH_REMOVED && owner.ino == t->ino) || is_copied_already(r, &a))
         return false;
     if (owner.ino != 0 && is_named)
         number_name(r, &a);
@@ -358,12 +378,9 @@ static bool displace_damage(struct restore *r, const struct action *video, uint6
 
 static bool can_restore(struct plan *p, const struct action *a)
 {
-    struct trash_version version = { .ids = NULL };
-    const int r = a->kind == ACTION_EXTRACT ? version_prepare(p, a, &version) : 0;
+    const int r = a->kind == ACTION_EXTRACT ? version_check(p, a) : 0;
 
-    free(version.ids);
-    free(version.current_ids);
-    return a->status == ACTION_DUE && r == 0;
+    return a->status == ACTION_DUE && (r == 0 || r == -EMLINK);
 }
 
 /* False: the video does not get its name, and is left to restore_record(). */

@@ -123,12 +123,11 @@ static const char *action_error(const struct action *a)
     case -EKEYREJECTED:
         return "its earlier owner, mode or ACL would give more access, and is restored only by "
                "vstackfs undo --permissions";
-    case -EMLINK:
-        return "this version shares data with another one; restore it in place with vstackfs undo";
     case -EEXIST:
         return "another file has this name";
     case -ENOENT:
         return "the file or its directory is no longer in the trash";
+    case -EMLINK:
     case -ESTALE:
         return "it was changed meanwhile; run the command again";
     case -ETXTBSY:
@@ -154,9 +153,9 @@ static void actions_json(const struct plan *p, struct vs_json *response)
         if (a->kind == ACTION_DIR_TIME || a->is_parking)
             continue;
         j = vs_json_object();
-        vs_json_set_text(j, "action", words[a->kind]);
+        vs_json_set_text(j, "action", words[a->is_copy ? ACTION_EXTRACT : a->kind]);
         path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
-        if (a->kind == ACTION_MOVE)
+        if (a->kind == ACTION_MOVE && !a->is_copy)
             path_json(j, "from", &a->from);
         if (a->status < 0)
             vs_json_set_text(j, "error", action_error(a));
@@ -185,7 +184,9 @@ static int run_restore(struct plan *p, struct vs_json *response, char *why)
                           "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
                           "`vstackfs undo` restores the overwritten files of a folder",
                           p->path_len > 0 ? p->q->path : ".");
+    plan_copy_shared(p);
     plan_apply(p);
+    plan_remove_unused_copies(p);
     actions_json(p, response);
     return 0;
 }

@@ -113,6 +113,16 @@ int version_prepare(struct plan *p, const struct action *a, struct trash_version
     return r < 0 ? r : check_unchanged(p, a->ino);
 }
 
+int version_check(struct plan *p, const struct action *a)
+{
+    struct trash_version version;
+    const int r = version_prepare(p, a, &version);
+
+    free(version.ids);
+    free(version.current_ids);
+    return r;
+}
+
 /* Whether the version may admit somebody whom its file does not. */
 static bool may_be_wider(const struct ns_attr *version, const struct ns_attr *file)
 {

@@ -39,7 +39,8 @@ restore_versions() {
         same second "$MNT/$1/clip (2).$extension"
         same first "$MNT/$1/clip (3).$extension"
     done
-    refute trash restore "$MNT/$1/edited.mkv"
+    trash restore "$MNT/$1/edited.mkv"
+    same large "$MNT/$1/edited (2).mkv"
     time=$(trash ls "$MNT/$1/edited.mkv" | sed -n '1s/ UTC .*/ UTC/p')
     with_clock vs undo --since "$time" "$MNT/$1/edited.mkv"
     same large "$MNT/$1/edited.mkv"
