@@ -330,6 +330,49 @@ static void other_content_drops_pages_and_is_read(void **state)
     assert_int_equal(fuse_rig_release(k, node, o.fh), 0);
 }
 
+/* The kernel ignores a response if the inode is invalidated while it is in flight, and then appends
+ * at its old size. So the holder of a lock must get no invalidation that it does not need. */
+static void a_lock_holder_gets_one_invalidation_for_new_content(void **state)
+{
+    struct fuse_rig *k = *state;
+    struct ns_entry e = { .kind = NS_E_CREATE,
+                          .parent = ROOT,
+                          .name = "log",
+                          .name_len = 3,
+                          .attr = { .mode = S_IFREG | 0644 } };
+    const struct ns_attr attr = change(k, e, 0).attr;
+    struct fuse_attr_out a;
+
+    await_heard(k);
+    assert_true(found(k, "log").attr_valid >= 60);
+    k->fs->lock_holders = 1;
+    e = (struct ns_entry){ .kind = NS_E_SWAP,
+                           .ino = attr.ino,
+                           .base_version = attr.version,
+                           .content = { .kind = NS_CONTENT_INLINE,
+                                        .bytes = "a",
+                                        .bytes_len = 1,
+                                        .size = 1,
+                                        .data_bytes = 1 } };
+    (void)change(k, e, 0);
+    await_heard(k);
+    assert_true(fuse_rig_was_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL));
+    assert_int_equal(fuse_rig_getattr(k, attr.ino, &a), 0);
+    assert_int_equal(a.attr.size, 1);
+    assert_int_equal(a.attr_valid + a.attr_valid_nsec, 0);
+
+    k->note_count = 0;
+    change_mode(k, attr.ino, 0600, 0);
+    await_heard(k);
+    assert_false(fuse_rig_was_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL));
+
+    /* Without a lock the kernel caches again, and hears of every change. */
+    k->fs->lock_holders = 0;
+    assert_true(found(k, "log").attr_valid >= 60);
+    change_mode(k, attr.ino, 0640, 0);
+    await_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL);
+}
+
 static void make_dir(struct fuse_rig *k, const char *name)
 {
     struct ns_entry e = { .kind = NS_E_CREATE,
@@ -424,6 +467,7 @@ int main(void)
         FOLLOW_TEST(a_name_that_a_change_overtook_is_for_once_only),
         FOLLOW_TEST(while_nothing_is_heard_nothing_is_kept),
         FOLLOW_TEST(other_content_drops_pages_and_is_read),
+        FOLLOW_TEST(a_lock_holder_gets_one_invalidation_for_new_content),
         cmocka_unit_test_setup_teardown(a_new_mount_announces_exactly_the_names_since_its_start,
                                         setup_announcing, teardown),
         cmocka_unit_test_setup_teardown(a_new_mount_announces_them_if_older_changes_are_unknown,
