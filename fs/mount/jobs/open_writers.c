@@ -105,9 +105,8 @@ void open_writers_respond(struct vsfs *fs, uint64_t *last_query)
     const uint64_t query = vs_rd_u64(&rd);
     const bool is_new = r == 0 && rd.err == 0 && query != *last_query;
 
-    if (is_new)
-        seal_await_commits(fs);
-    if (is_new && add_own(fs, &w) == 0 && xattr_set(fs, fs->mount, query, &w) == 0)
+    if (is_new && seal_await_commits(fs) == 0 && add_own(fs, &w) == 0 &&
+        xattr_set(fs, fs->mount, query, &w) == 0)
         *last_query = query;
     vs_buf_close(&value);
     open_writers_close(&w);

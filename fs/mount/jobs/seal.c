@@ -2,9 +2,10 @@
 #include "fs/mount/jobs/seal.h"
 #include "common/base/cleanup.h"
 #include "common/base/codec.h"
+#include "common/os/min_timeout.h"
+#include "common/os/thread.h"
 #include "fs/mount/jobs/open_writers.h"
 #include "meta/client/trash_read.h"
-#include "meta/names/read_section.h"
 #include <errno.h>
 #include <string.h>
 
@@ -13,9 +14,17 @@
 #define SEAL_BYTES  (2 * sizeof(uint64_t))
 #define OPEN_NS_MAX (60 * VS_NS_PER_S) /* Its mount has died by then. */
 #define COMMITS_NS  (4 * VS_NS_PER_S)
-#define TRIES_MAX   4
+#define TRIES_MAX   9 /* Those for a silent mount outlast its default lease. */
 
 static pthread_mutex_t sealing = PTHREAD_MUTEX_INITIALIZER; /* held in seal_make() */
+
+static struct {
+    pthread_once_t once;
+    pthread_mutex_t lock;
+    pthread_cond_t has_ended;
+    struct vs_list in_flight; /* of struct seal_commit, the oldest first */
+    uint64_t begun;
+} commits = { .once = PTHREAD_ONCE_INIT, .lock = PTHREAD_MUTEX_INITIALIZER };
 
 static uint64_t ns_of(struct ns_time time)
 {
@@ -71,21 +80,66 @@ bool seal_is_open(const struct vsfs *fs, const struct seal *s)
     return s->time_ns != 0 && s->cut == 0 && distance_ns < OPEN_NS_MAX;
 }
 
-void seal_await_commits(struct vsfs *fs)
+/* ---- commits in flight ---- */
+
+static void commits_init(void)
+{
+    vs_cond_init(&commits.has_ended);
+    vs_list_init(&commits.in_flight);
+}
+
+void seal_commit_begin(struct seal_commit *c)
+{
+    pthread_once(&commits.once, commits_init);
+    VS_LOCK_SCOPE(&commits.lock);
+    c->number = commits.begun++;
+    vs_list_add_tail(&commits.in_flight, &c->link);
+}
+
+void seal_commit_end(struct seal_commit *c)
+{
+    VS_LOCK_SCOPE(&commits.lock);
+    vs_list_del(&c->link);
+    pthread_cond_broadcast(&commits.has_ended);
+}
+
+/* under commits.lock */
+static bool has_commit_before(uint64_t number)
+{
+    return !vs_list_empty(&commits.in_flight) &&
+           vs_container_of(commits.in_flight.next, struct seal_commit, link)->number < number;
+}
+
+static int await_earlier_commits(void)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(COMMITS_NS);
+    bool has_time = true;
+    uint64_t begun;
+
+    pthread_once(&commits.once, commits_init);
+    VS_LOCK_SCOPE(&commits.lock);
+    begun = commits.begun;
+    while (has_time && has_commit_before(begun))
+        has_time = vs_cond_wait_until(&commits.has_ended, &commits.lock, until_ns);
+    return has_commit_before(begun) ? -EHOSTUNREACH : 0;
+}
+
+int seal_await_commits(struct vsfs *fs)
 {
     struct seal s;
+    const int r = seal_read(fs, &s);
 
-    if (seal_read(fs, &s) == 0 && seal_is_open(fs, &s))
-        (void)read_section_wait(COMMITS_NS);
+    return r == 0 && seal_is_open(fs, &s) ? await_earlier_commits() : r;
 }
+
+/* ---- making a seal ---- */
 
 /* The other mounts await their commits before they respond to this query. */
 static int await_all_commits(struct vsfs *fs)
 {
-    const int r = open_writers_elsewhere(fs, NS_INO_ROOT);
+    const int r = open_writers_elsewhere(fs, 0); /* No file has this number. */
 
-    seal_await_commits(fs);
-    return r < 0 && r != -EHOSTUNREACH ? r : 0;
+    return r < 0 ? r : await_earlier_commits();
 }
 
 static int seal_try(struct vsfs *fs, uint64_t *ret_cut)
@@ -135,7 +189,7 @@ int seal_make(struct vsfs *fs, uint64_t *ret_cut)
     int r = -EAGAIN;
 
     VS_LOCK_SCOPE(&sealing);
-    for (unsigned tries = 0; r == -EAGAIN && tries < TRIES_MAX; tries++) {
+    for (unsigned tries = 0; (r == -EAGAIN || r == -EHOSTUNREACH) && tries < TRIES_MAX; tries++) {
         r = find_current_seal(fs, ret_cut);
         if (r == 0)
             r = may_seal ? seal_try(fs, ret_cut) : -EROFS;

@@ -1,5 +1,8 @@
-/* dir: the names that a directory had at a point (fs/mount/past/past.h), without the inbox and the
- * temporary files that are newer, and without those that are now out of the reader's reach. */
+/* dir: the names that a directory had at a point (fs/mount/past/past.h), without the inbox, and
+ * without those that are now out of the reader's reach.
+ *
+ * Temporary files have no history, so the snapshot of a minute lacks them. `now` has those that
+ * still exist, because a backup must not leave out a file for its name. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/past/past.h"
@@ -80,6 +83,11 @@ static void listing_sort(struct snapshot_listing *l)
 
 /* ---- from the live names to those at the point ---- */
 
+static bool is_temporary(const char *name, size_t len, uint32_t mode)
+{
+    return !S_ISDIR(mode) && trash_is_temporary(name, len);
+}
+
 static int seq_cmp(const void *a, const void *b)
 {
     const struct trash_event *x = a, *y = b;
@@ -90,6 +98,7 @@ static int seq_cmp(const void *a, const void *b)
 struct lost_names {
     struct trash_event *events; /* ascending by seq */
     size_t count, added;
+    bool has_temporaries;
     struct snapshot_listing *to;
 };
 
@@ -114,15 +123,17 @@ static int lost_record_add(struct trash_scan *scan, const struct trash_record *t
     struct lost_names *l = scan->arg;
 
     l->added++;
+    if (!l->has_temporaries && is_temporary(t->place.name, t->place.name_len, t->mode))
+        return 0;
     return listing_add(l->to, t->place.name, t->place.name_len, t->ino, t->mode);
 }
 
 /* Add the names that existed, and have changed since. */
-static int lost_add(const struct snapshot_env *s, const struct past_name *names, size_t count,
-                    struct snapshot_listing *to)
+static int lost_add(const struct snapshot_env *s, const struct point *p,
+                    const struct past_name *names, size_t count, struct snapshot_listing *to)
 {
     VS_AUTO_FREE struct trash_event *lost = calloc(count + 1, sizeof(*lost));
-    struct lost_names l = { .events = lost, .to = to };
+    struct lost_names l = { .events = lost, .has_temporaries = !point_is_minute(p), .to = to };
     struct trash_scan scan = { .arg = &l, .next_wanted = lost_next };
     int r;
 
@@ -143,17 +154,28 @@ static int lost_add(const struct snapshot_env *s, const struct past_name *names,
     return r == 0 && l.added < l.count ? -ESTALE : r;
 }
 
-/* Say whether a live name without events existed. The log does not have temporary files. */
+/* Say whether a live name without events existed. A temporary file may be newer than the point,
+ * because the log does not have its creation. */
 static int has_existed(const struct snapshot_env *s, const struct point *p, const char *text,
                        const struct name *n)
 {
     struct meta_req q = { .op = META_GETATTR, .ino = n->ino };
+    struct vs_buf texts = { 0 };
+    struct trash_record next;
     int r;
 
-    if (S_ISDIR(n->mode) || !trash_is_temporary(text, strlen(text)))
+    if (!is_temporary(text, strlen(text), n->mode))
         return n->ino != NS_INO_INBOX;
+    if (point_is_minute(p))
+        return 0;
+    if (p->cut >= trash_index_end(s->index))
+        return 1;
     r = meta_call(s->fs->meta, &q);
-    return r == 0 ? q.attr.btime.s < p->time_s : r == -ENOENT ? 0 : r;
+    if (r < 0)
+        return r == -ENOENT ? 0 : r;
+    r = trash_record_read(s->fs->meta, p->cut, &texts, &next);
+    vs_buf_close(&texts);
+    return r < 0 ? r : !ns_time_before(next.time, q.attr.btime);
 }
 
 /* Fill `ret` with the names at the point, with their node ids. `live` has been read before, and has
@@ -177,7 +199,7 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
     }
     if (changed != NULL) {
         changed_count = past_names(events.v, events.count, changed);
-        r = lost_add(s, changed, changed_count, ret);
+        r = lost_add(s, &p, changed, changed_count, ret);
     }
     for (size_t n = 0; r == 0 && n < live->count; n++) {
         const struct name *name = &live->names[n];

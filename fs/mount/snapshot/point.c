@@ -1,6 +1,7 @@
 /* point: decides which points exist, and which are listed. */
 #include "fs/mount/snapshot/point.h"
 #include "common/base/decimal.h"
+#include "common/base/err.h"
 #include "fs/mount/jobs/seal.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -118,13 +119,17 @@ static uint64_t id_of_name(const char *name, int64_t after_s, int64_t now_s)
 }
 
 /* A library that takes no changes from this mount must still be backed up. Without a seal, `now`
- * is the snapshot before the next change, and may lack the content of open files. */
+ * is the snapshot before the next change, and may lack the content of open files. But a commit that
+ * is in flight would change either snapshot. */
 static int id_of_now(const struct snapshot_env *s, struct trash_window *w, uint64_t *ret)
 {
     uint64_t cut;
-    const bool is_sealed = w->state.days > 0 && seal_make(s->fs, &cut) == 0;
-    const int r = trash_index_update(s->index, w);
+    int r = w->state.days > 0 ? seal_make(s->fs, &cut) : -EOPNOTSUPP;
+    const bool is_sealed = r == 0;
 
+    if (r == -EHOSTUNREACH)
+        return -VS_EDOWN;
+    r = trash_index_update(s->index, w);
     *ret = is_sealed ? id_of_seq(KIND_SEAL, cut) : id_of_seq(KIND_CHANGE, w->state.next_seq);
     return r;
 }

@@ -18,6 +18,11 @@ struct point {
     bool is_sealed; /* Writers have kept the content that their files had at the cut. */
 };
 
+static inline bool point_is_minute(const struct point *p)
+{
+    return p->time_s != INT64_MAX;
+}
+
 /* Make the node id of an inode. -EOVERFLOW. */
 int point_node(const struct point *p, uint64_t ino, uint64_t *ret);
 /* Update the index, and find the point of a node. Call it after reading the live state. -ESTALE. */

@@ -333,11 +333,9 @@ static int commit_enter(struct commit *c)
         e.mount = c->fs->mount;
     r = c->w->changes_base && c->fs->inbox != NULL ? inbox_check_overwrite(c->fs, i) : 0;
     if (r == 0)
-        r = commit_fit_history(c, &e);
-    if (r < 0)
+        r = commit_send_in_history(c, &e);
+    if (!c->entry_sent)
         return r;
-    c->entry_sent = true;
-    r = vsfs_change(c->fs, &e, &c->answer);
     if (r == -ESTALE && !created && commit_finds_unlinked(c))
         return 0;
     c->applied = r == 0;

@@ -114,11 +114,25 @@ static int stay_out_of_past_minutes(struct commit *c, struct ns_entry *e)
     return 0;
 }
 
-int commit_fit_history(struct commit *c, struct ns_entry *e)
+static int fit_history(struct commit *c, struct ns_entry *e)
 {
     /* Most new files are closed now, and must not wait for another request. */
     const bool is_new_and_closed = e->kind == NS_E_CREATE && c->content.flushed;
     const int r = stay_out_of_past_minutes(c, e);
 
     return r < 0 || is_new_and_closed ? r : honor_seal(c, e);
+}
+
+int commit_send_in_history(struct commit *c, struct ns_entry *e)
+{
+    struct seal_commit in_flight;
+    int r;
+
+    seal_commit_begin(&in_flight);
+    r = fit_history(c, e);
+    c->entry_sent = r == 0;
+    if (r == 0)
+        r = vsfs_change(c->fs, e, &c->answer);
+    seal_commit_end(&in_flight);
+    return r;
 }

@@ -10,8 +10,8 @@
 
 #include "fs/mount/write/commit.h"
 
-/* Adjust the CREATE or SWAP of the commit, which must be sent in the same read section. This
- * blocks. Errors are those of the metadata. */
-int commit_fit_history(struct commit *c, struct ns_entry *e);
+/* Adjust the CREATE or SWAP of the commit, and send it, which sets c->entry_sent and c->answer.
+ * This blocks. Errors are those of the metadata and of the entry. */
+int commit_send_in_history(struct commit *c, struct ns_entry *e);
 
 #endif

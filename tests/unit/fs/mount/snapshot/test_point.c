@@ -1,4 +1,5 @@
 /* Which snapshots exist, and which are listed. */
+#include "tests/support/meta_twist.h"
 #include "tests/support/trash_snapshot_rig.h"
 
 #include <time.h>
@@ -54,6 +55,68 @@ static void a_change_with_a_late_clock_does_not_enter_an_earlier_snapshot(void *
     assert_string_equal(srig_list(srig_node(SNAPSHOT_NODE_TOP, hour)), "a ");
 }
 
+static void temporary_files_never_change_the_snapshot_of_a_minute(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    struct snapshot_file f;
+    char hour[64];
+    uint64_t root;
+
+    names_rig_put(r, AT(r, "a"), "a");
+    names_rig_put(r, AT(r, "b"), "b");
+    trig_move(r, "b", "b~");
+    names_rig_put(r, AT(r, "c.part"), "c");
+    names_rig_mkdir(r, AT(r, "d.tmp"));
+    next_hour(r, hour);
+    root = srig_node(SNAPSHOT_NODE_TOP, hour);
+    assert_string_equal(srig_list(root), "a d.tmp ");
+    assert_int_equal(srig_find(root, "c.part", &f), -ENOENT);
+    trig_move(r, "c.part", "e.part");
+    assert_string_equal(srig_list(root), "a d.tmp ");
+    trig_move(r, "e.part", "e");
+    trig_remove(r, "b~");
+    assert_string_equal(srig_list(root), "a d.tmp ");
+}
+
+static void now_has_the_temporary_files_from_before_the_next_change(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    uint64_t root;
+
+    names_rig_put(r, AT(r, "notes.tmp"), "notes");
+    root = srig_now();
+    names_rig_put(r, AT(r, "a"), "a");
+    r->rig.clock.ahead_ns += VS_NS_PER_S;
+    names_rig_put(r, AT(r, "b.part"), "b");
+    assert_string_equal(srig_list(root), "notes.tmp ");
+}
+
+/* This spares the wait for the response. */
+static void refuse_query(void *arg, struct meta_req *req)
+{
+    const struct ns_entry *e = req->op == META_CHANGE ? req->entry : NULL;
+
+    (void)arg;
+    if (e != NULL && e->kind == NS_E_SETXATTR && e->name_len == strlen(NS_WRITERS_XATTR))
+        req->status = -ENOSPC;
+}
+
+static void there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    struct ns_entry other = { .kind = NS_E_MOUNT, .mount = 77 };
+    struct snapshot_file f;
+
+    r->fs->meta = meta_twist_new(r->fs->meta);
+    meta_twist_set(r->fs->meta, refuse_query, NULL);
+    r->fs->shared = true;
+    assert_int_equal(vsfs_change(r->fs, &other, NULL), 0);
+    assert_int_equal(srig_find(SNAPSHOT_NODE_TOP, "now", &f), -VS_EDOWN);
+    other.kind = NS_E_MOUNT_END;
+    assert_int_equal(vsfs_change(r->fs, &other, NULL), 0);
+    assert_string_equal(srig_list(srig_now()), "");
+}
+
 static void a_point_that_the_index_has_forgotten_is_an_error(void **state)
 {
     struct names_rig *r = srig_start(state, 4);
@@ -104,6 +167,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         SNAPSHOT_TEST(a_point_whose_content_has_yielded_is_not_listed),
         SNAPSHOT_TEST(a_change_with_a_late_clock_does_not_enter_an_earlier_snapshot),
+        SNAPSHOT_TEST(temporary_files_never_change_the_snapshot_of_a_minute),
+        SNAPSHOT_TEST(now_has_the_temporary_files_from_before_the_next_change),
+        SNAPSHOT_TEST(there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight),
         SNAPSHOT_TEST(a_point_that_the_index_has_forgotten_is_an_error),
         SNAPSHOT_TEST(only_canonical_names_of_the_past_exist),
     };
