@@ -1,6 +1,5 @@
 """Compares what vstack-extract makes of the disks with what the mount shows."""
 import os
-import re
 import shutil
 import stat
 import subprocess
@@ -12,6 +11,7 @@ from model import CARDS, is_within
 from world import World
 
 EXTRACTOR = os.path.dirname(os.path.abspath(__file__)) + '/../../node/directory/vstack-extract.py'
+DAMAGE_HOLDS = ('unreadable', 'no_video', 'shorter')
 
 
 def describe(path):
@@ -42,38 +42,38 @@ def unsettled_directories(world: World) -> list[str]:
     return [f'inbox/{CARDS}', CARDS] if has_waiting_files else [f'inbox/{CARDS}']
 
 
-def without_held_videos(found: dict, expected: dict, into: str, notes: str, held_sizes: set[int]) -> dict:
-    """Take out the videos that the trash holds for a damaged replacement, and give that its name back."""
-    def is_held(path: str) -> bool:
-        return os.path.isfile(f'{into}/{path}') and os.path.getsize(f'{into}/{path}') in held_sizes
-
-    rest = dict(found)
-    for path, name in re.findall(r'^vstack-extract: (.*): this is the version .* the later one is (.*)$', notes, re.M):
-        if is_held(path):
-            rest[path] = rest.pop(os.path.join(os.path.dirname(path), name), None)
-    return {path: file for path, file in rest.items() if path in expected or not is_held(path)}
+def release_damaged_videos(world: World) -> bool:
+    """Return whether any was held. The extractor would add them, as tests/e2e/cases/salvage_holds.sh checks."""
+    is_held = any(entry.get('hold') in DAMAGE_HOLDS for entry in world.trash_entries())
+    if is_held:
+        world.machine.on_mount('trash', 'release')
+    return is_held
 
 
-def check_extraction(world):
-    """Stops the library, and leaves out as many disks as may fail."""
+def extract_and_compare(world: World) -> dict:
+    """Stop the library, and leave out as many disks as may fail. Return the differences."""
     machine = world.machine
-    if machine.bucket:  # The extractor reads only disks.
-        return
     disks = [disk.path for disk in machine.plugged()][stated_tolerance(world):]
     expected = tree(machine.mount)
-    # A replacement may still be judged before the mount stops, so any item may be held by then.
-    held_sizes = {entry['size'] for entry in world.trash_entries()}
     world.stop_for_salvage()
     into = machine.directory + '/extracted'
     key = ['--key-file', machine.directory + '/vstack.key'] if 'encrypted' in world.settings.variants else []
     result = subprocess.run([sys.executable, EXTRACTOR, '--to', into, *key, *disks], capture_output=True, text=True)
     if result.returncode != 0:
         raise Violation('the extractor reports a problem', result.stderr)
-    found = without_held_videos(tree(into), expected, into, result.stderr, held_sizes)
+    found = tree(into)
     shutil.rmtree(into)
     unsettled = unsettled_directories(world)
     paths = [path for path in expected.keys() | found.keys() if not any(is_within(path, top) for top in unsettled)]
-    differences = {path: (expected.get(path), found.get(path))
-                   for path in paths if expected.get(path) != found.get(path)}
-    if differences:
-        raise Violation('the extractor and the mount differ', differences)
+    return {path: (expected.get(path), found.get(path)) for path in paths if expected.get(path) != found.get(path)}
+
+
+def check_extraction(world):
+    if world.machine.bucket:  # The extractor reads only disks.
+        return
+    release_damaged_videos(world)
+    while differences := extract_and_compare(world):
+        # A replacement may have been judged just before the stop. Its hold is then still there.
+        world.start()
+        if not release_damaged_videos(world):
+            raise Violation('the extractor and the mount differ', differences)
