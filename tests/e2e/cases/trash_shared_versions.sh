@@ -15,11 +15,10 @@ patch_file() { # FILE TEXT
 vs_mount
 mkdir "$MNT/clips"
 cd "$MNT/clips"
-make_bytes "$WORK/sparse" $((CHUNK + INLINE))
-truncate -s $((4 * CHUNK)) "$WORK/sparse"
-echo tail >>"$WORK/sparse"
-truncate -s $((6 * CHUNK)) "$WORK/sparse"
-cp --sparse=always "$WORK/sparse" a.bin
+make_bytes "$WORK/sparse" $((2 * CHUNK + INLINE))
+cp "$WORK/sparse" a.bin
+truncate -s $((6 * CHUNK)) "$WORK/sparse" a.bin
+trash empty
 chmod 640 a.bin
 [ "$(id -u)" -ne 0 ] || chown 1000:1001 a.bin
 setfattr -n user.rating -v 5 a.bin
@@ -38,6 +37,7 @@ equal "the files after a dry run" "$(ls -A)" a.bin
 trash restore a.bin | finds '^restore  *clips/a (2).bin$'
 trash restore a.bin
 vs_refused "no deleted file" trash restore a.bin
+equal "the trash" "$(trashed)" "overwritten:clips/a.bin overwritten:clips/a.bin"
 same "$WORK/first" "a (2).bin"
 same "$WORK/sparse" "a (3).bin"
 attributes "a (3).bin" | diff "$WORK/attributes" -
