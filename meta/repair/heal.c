@@ -430,6 +430,10 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     const struct census_keeper_config own = { .meta = config->meta,
                                               .stores = config->stores,
                                               .is_leader = config->counts_tolerance,
+                                              .describe_lost = config->counts_tolerance
+                                                                   ? heal_count_describe_lost
+                                                                   : NULL,
+                                              .arg = config->meta,
                                               .slice_ns = config->slice_ns };
     struct census_keeper *census = config->census;
     struct heal *h = calloc(1, sizeof(*h));

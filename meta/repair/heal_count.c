@@ -1,12 +1,34 @@
 /* heal_count: asks for the count at intervals, and compares it with what the repair knows. */
 #include "meta/repair/heal_count.h"
+#include "meta/inventory/lost_in_trash.h"
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #define REST_MAX_NS (2 * VS_NS_PER_S)
 #define FRESH_NS    VS_NS_PER_S /* longest wait for the nodes to report what they hold */
 
+/* The text is the number of lost chunks if only the trash needs them, and otherwise 0. */
+char *heal_count_describe_lost(void *meta, const struct vs_id *ids, size_t count)
+{
+    const struct lost_in_trash q = { .meta = meta, .lost = ids, .lost_count = count };
+    char *text;
+
+    return asprintf(&text, "%zu", lost_in_trash_search(&q) ? count : 0) < 0 ? NULL : text;
+}
+
+static bool has_loss_only_in_trash(const struct census_report *report)
+{
+    const uint64_t lost = report->census.lost;
+
+    if (report->lost_text == NULL || lost == 0 || report->census.gone != lost)
+        return false;
+    return strtoull(report->lost_text, NULL, 10) == lost;
+}
+
 void heal_count_forget(struct heal_count *c)
 {
+    c->is_loss_in_trash = false;
     c->result = (struct tolerance){ .is_known = false };
     c->rest_until_ns = 0;
 }
@@ -39,6 +61,7 @@ static uint64_t count(struct heal_count *c, enum census_mode mode, uint64_t wait
     const int64_t ended_ns = vs_now_ns(&vs_clock_system);
     const bool is_counted = r == 0 && report.result == CENSUS_COUNTED;
 
+    c->is_loss_in_trash = is_counted && has_loss_only_in_trash(&report);
     census_report_close(&report);
     /* A slow count has waited rather than worked, so the rest has a limit. */
     c->rest_until_ns = ended_ns + MIN(CENSUS_REST * (ended_ns - began_ns), REST_MAX_NS);

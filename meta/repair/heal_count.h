@@ -16,9 +16,10 @@ struct heal_count {
     struct census_keeper *keeper;
     struct store_set *stores;
     struct tolerance result;
-    uint64_t lost;       /* chunks, by the count of `result` */
-    unsigned parity_min; /* as in struct repair_report; it is known even without a result */
-    uint64_t degraded;   /* by the count of the last call; UINT64_MAX if it had none */
+    uint64_t lost;         /* chunks, by the count of `result` */
+    bool is_loss_in_trash; /* as in struct repair_report */
+    unsigned parity_min;   /* as in struct repair_report; it is known even without a result */
+    uint64_t degraded;     /* by the count of the last call; UINT64_MAX if it had none */
     /* private from here on */
     uint64_t found;           /* damage without a plan, at the last check */
     uint64_t unplanned;       /* the part of it that a pass has seen */
@@ -26,6 +27,9 @@ struct heal_count {
     bool has_new_pass;        /* since the last check */
     int64_t rest_until_ns;
 };
+
+/* The `describe_lost` of a keeper that serves only this count. `meta` is its client. */
+char *heal_count_describe_lost(void *meta, const struct vs_id *ids, size_t count);
 
 /* The nodes have changed: the result is unknown until the next count. */
 void heal_count_forget(struct heal_count *c);

@@ -95,6 +95,7 @@ void heal_report_update(struct heal *h)
     r->is_auditing = is_auditing(h);
     r->tolerates = h->config.counts_tolerance ? h->count.result : (struct tolerance){ 0 };
     r->lost = h->count.lost;
+    r->is_loss_in_trash = h->config.counts_tolerance && h->count.is_loss_in_trash;
     r->parity_min = h->count.parity_min;
     r->is_counting = h->config.counts_tolerance && !h->count.result.is_known;
     r->due = due;
@@ -123,6 +124,7 @@ static void withhold_outdated_count(struct repair_report *r, unsigned up, bool h
         return;
     r->tolerates = (struct tolerance){ .is_known = false };
     r->lost = 0;
+    r->is_loss_in_trash = false;
     r->is_counting = true;
 }
 

@@ -55,6 +55,8 @@ struct vs_json *repair_report_json(const struct repair_report *r)
         vs_json_set(j, "tolerates", tolerance_json(&r->tolerates));
         vs_json_set_u64(j, "chunks_lost", r->lost);
     }
+    if (r->is_loss_in_trash)
+        vs_json_set_bool(j, "loss_in_trash", true);
     if (r->parity_min > 0)
         vs_json_set_u64(j, "parity_min", r->parity_min);
     if (r->is_counting)
@@ -112,6 +114,7 @@ struct repair_report repair_report_read(const struct vs_json *j)
     (void)vs_json_get_u64(j, "seconds_left", &r.left_s);
     r.tolerates = tolerance_read(vs_json_get(j, "tolerates"));
     (void)vs_json_get_u64(j, "chunks_lost", &r.lost);
+    (void)vs_json_get_bool(j, "loss_in_trash", &r.is_loss_in_trash);
     (void)vs_json_get_u64(j, "parity_min", &parity_min);
     r.parity_min = parity_min <= VS_EC_M_MAX ? (unsigned)parity_min : 0;
     (void)vs_json_get_bool(j, "counting", &r.is_counting);

@@ -60,6 +60,7 @@ struct repair_report {
     uint64_t settings_age_ms;
     struct tolerance tolerates; /* of the chunks; only a metadata replica counts it */
     uint64_t lost;              /* chunks that cannot be read, by the same count */
+    bool is_loss_in_trash;      /* Those are all gone for good, and only the trash needs them. */
     unsigned parity_min;        /* of the schemes in use, as far as they have any; 0: unknown */
     bool is_counting;           /* It does, and has no result yet. */
 };
@@ -70,7 +71,7 @@ struct repair_report {
  * "chunks_to_gather":..,"chunks_gathered":..,"gathered_bytes":..,"auditing":true,
  * "seconds_left":..,"chunks_planned":..,"planned_bytes":..,"seconds_to_start":..,
  * "chunks_blocked":..,"chunks_failed":..,"outlook":"..","tolerates":{..},"chunks_lost":..,
- * "parity_min":..,"counting":true,
+ * "loss_in_trash":true,"parity_min":..,"counting":true,
  * "chunks_done":..,"recode_done":..,"recode_seconds_left":..,"recode_stuck_files":..,
  * "recode_postponed":true,"settings_age_ms":..,"deletion_hold":true,
  * "fence":"waiting"|"behind"|"rejected"} */

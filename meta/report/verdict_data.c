@@ -14,7 +14,7 @@ static bool seems_lost(const struct verdict_facts *f, unsigned down)
         return true;
     /* The leader's count is current if it has not relied on more nodes than are up now. */
     if (r->tolerates.of_nodes > 0 && r->tolerates.of_nodes <= up)
-        return r->lost > 0;
+        return r->lost > 0 && !r->is_loss_in_trash;
     return down > losses_survived;
 }
 
@@ -100,8 +100,7 @@ void verdict_rule_lost(const struct verdict_facts *f, struct problem_list *p)
         add_gone_data(f, p, is_all_gone);
     verdict_describe_mirror(f, p);
     if (f->mountpoint == NULL && down.count == 0) {
-        problem_add_remedy(p, "They may all be in the trash. To see them, and what to do, run "
-                              "where the library is mounted:");
+        problem_add_remedy(p, "To see them, and what to do, run where the library is mounted:");
         problem_add_command(p, "vstackfs status");
     }
     add_listing_remedy(f, p);

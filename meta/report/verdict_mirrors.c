@@ -14,12 +14,17 @@ static bool is_overdue(const struct vs_json *mirror)
     return value;
 }
 
-static bool is_damaged(const struct vs_json *mirror)
+static uint64_t damaged_copies(const struct vs_json *mirror)
 {
     uint64_t copies = 0;
 
     (void)vs_json_get_u64(mirror, "damaged", &copies);
-    return copies > 0;
+    return copies;
+}
+
+static bool is_damaged(const struct vs_json *mirror)
+{
+    return damaged_copies(mirror) > 0;
 }
 
 /* The reader may not see the folder. A command without it would cover the whole library. */
@@ -173,6 +178,7 @@ void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
         if (!is_damaged(m))
             continue;
         problem_begin(p, VERDICT_DEGRADED, "mirror_damaged", "The mirror has damaged copies");
+        problem_set_files(p, vs_json_get(m, "damaged_files"), damaged_copies(m));
         problem_add_consequence(p, "These files have no good second copy until a complete run "
                                    "replaces them");
         add_run_remedy(f, p, m);

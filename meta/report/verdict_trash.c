@@ -95,19 +95,36 @@ void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_lis
                                                                   : "");
 }
 
+static void describe_damaged_trash(struct problem_list *p)
+{
+    problem_add_consequence(p, "These deleted or earlier versions cannot be restored completely. "
+                               "No file of the library is affected");
+}
+
+/* Only a mount knows which names its reader may see. */
+static void report_damaged_trash_of_cluster(const struct verdict_facts *f, struct problem_list *p)
+{
+    problem_begin(p, VERDICT_OK, "trash_damaged", "Some files in the trash are damaged");
+    describe_damaged_trash(p);
+    problem_add_remedy(p, "To see them, and which are held, run where the library is mounted:");
+    problem_add_command(p, "vstackfs status");
+    remedy_empty_trash(f, p, "Those that are not held expire by themselves. To delete them now,");
+}
+
 /* A notice: nothing can bring the data back, and the library does not need it. */
 void verdict_rule_trash_damaged(const struct verdict_facts *f, struct problem_list *p)
 {
     const uint64_t count = f->lost_in_trash_count;
     char path[2 * VERDICT_PATH_BYTES];
 
+    if (f->count == VERDICT_COUNT_NEVER && f->repair.is_loss_in_trash)
+        report_damaged_trash_of_cluster(f, p);
     if (count == 0 || !verdict_has_only_unneeded_loss(f))
         return;
     problem_begin(p, VERDICT_OK, "trash_damaged", "%" PRIu64 " file%s in the trash %s damaged",
                   count, plural(count), is_are(count));
     problem_set_files(p, f->lost_in_trash, count);
-    problem_add_consequence(p, "These deleted or earlier versions cannot be restored completely. "
-                               "No file of the library is affected");
+    describe_damaged_trash(p);
     for (const struct vs_json *held = vs_json_first(f->lost_and_held); held != NULL;
          held = vs_json_next(held)) {
         snprintf(path, sizeof(path), "%s/%s", f->mountpoint, vs_json_text(held));

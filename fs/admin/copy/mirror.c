@@ -288,11 +288,8 @@ static uint64_t count_damaged(const struct mirror *m)
 {
     uint64_t count = 0;
 
-    for (const struct copy_entry *e = m->target.first; e != NULL; e = e->next) {
-        const struct mirror_name *n = &m->names[e->number];
-
-        count += n->is_damaged && n->claim == MIRROR_CLAIM_OWN && !n->is_gone;
-    }
+    for (const struct copy_entry *e = m->target.first; e != NULL; e = e->next)
+        count += mirror_name_counts_as_damaged(&m->names[e->number]);
     return count;
 }
 

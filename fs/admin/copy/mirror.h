@@ -53,6 +53,11 @@ struct mirror_name {
     UT_hash_handle hh;
 };
 
+static inline bool mirror_name_counts_as_damaged(const struct mirror_name *n)
+{
+    return n->is_damaged && n->claim == MIRROR_CLAIM_OWN && !n->is_gone;
+}
+
 struct mirror {
     /* Set by the caller, as is `source.is_stopped`. */
     bool verifies, is_new, adopts, is_dry_run;
@@ -118,7 +123,7 @@ int mirror_record_save(const char *mount, const char *id, const struct vs_json *
 /* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
  * exit code. */
 int mirror_record_begin(struct mirror *m, const struct vs_json *old);
-/* Save the number of copies that are known to be damaged, if it has changed. */
+/* Save the number of copies that are known to be damaged, and the first of their paths. */
 int mirror_record_damage(struct mirror *m, uint64_t count);
 /* Save that the run has read its share of the copies. */
 int mirror_record_share(struct mirror *m);

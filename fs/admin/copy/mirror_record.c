@@ -9,10 +9,12 @@
 #include <string.h>
 #include <sys/xattr.h>
 
-#define DAY_S            86400
-#define VALUE_BYTES      128
-#define METADATA_WAIT_MS 600000
-#define METADATA_POLL_US 500000
+#define DAMAGED_PATHS_MAX   10
+#define DAMAGED_PATHS_BYTES 1024
+#define DAY_S               86400
+#define VALUE_BYTES         128
+#define METADATA_WAIT_MS    600000
+#define METADATA_POLL_US    500000
 
 /* ---- files ---- */
 
@@ -96,6 +98,19 @@ static void copy_number(const struct vs_json *from, const char *key, struct vs_j
         vs_json_set_u64(to, key, cli_number(from, key));
 }
 
+static void copy_texts(const struct vs_json *from, const char *key, struct vs_json *to)
+{
+    const struct vs_json *text = vs_json_first(vs_json_get(from, key));
+    struct vs_json *texts;
+
+    if (text == NULL)
+        return;
+    for (texts = vs_json_array(); text != NULL; text = vs_json_next(text))
+        if (vs_json_text(text) != NULL)
+            vs_json_add_text(texts, vs_json_text(text));
+    vs_json_set(to, key, texts);
+}
+
 struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                   const char *identity, const char *destination)
 {
@@ -119,6 +134,7 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
     vs_json_set_u64(j, "created_s", now_s());
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
         copy_number(old, kept[i], j);
+    copy_texts(old, "damaged_files", j);
     return j;
 }
 
@@ -186,10 +202,35 @@ void mirror_record_failure(const char *source, const char *destination, const ch
             set_failure(mount, r, failure);
 }
 
+/* Return the first paths in the library, as far as the record has space. */
+static struct vs_json *damaged_files(const struct mirror *m)
+{
+    const char *folder = mirror_folder(m);
+    struct vs_json *paths = vs_json_array();
+    size_t left = DAMAGED_PATHS_BYTES;
+
+    for (const struct copy_entry *e = m->target.first;
+         e != NULL && vs_json_count(paths) < DAMAGED_PATHS_MAX; e = e->next) {
+        char path[DAMAGED_PATHS_BYTES];
+        size_t len;
+
+        if (!mirror_name_counts_as_damaged(&m->names[e->number]))
+            continue;
+        len = (size_t)snprintf(path, sizeof(path), "%s%s%s", folder, folder[0] != '\0' ? "/" : "",
+                               e->path);
+        if (len >= left)
+            continue;
+        vs_json_add_text(paths, path);
+        left -= len;
+    }
+    return paths;
+}
+
 int mirror_record_damage(struct mirror *m, uint64_t count)
 {
-    if (m->is_dry_run || count == cli_number(m->record, "damaged"))
+    if (m->is_dry_run || (count == 0 && cli_number(m->record, "damaged") == 0))
         return 0;
+    vs_json_set(m->record, "damaged_files", damaged_files(m));
     vs_json_set_u64(m->record, "damaged", count);
     return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
 }

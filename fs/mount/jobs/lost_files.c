@@ -10,9 +10,9 @@
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/jobs/mirror_records.h"
 #include "fs/mount/read/content.h"
-#include "meta/client/trash_read.h"
 #include "meta/client/tree_walk.h"
 #include "meta/inventory/census_keeper.h"
+#include "meta/inventory/lost_in_trash.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,8 +27,7 @@ struct walk {
     const struct vs_json *mirrors;
     uint64_t mirrored[MIRRORS_MAX]; /* of the found files, for each of those */
     bool has_skipped;               /* whether a file or directory could not be read */
-    int64_t until_ns;
-    struct trash_state trash;
+    int64_t until_ns, trash_until_ns;
     struct vs_json *trashed, *held; /* paths */
     uint64_t trashed_count;
 };
@@ -148,41 +147,39 @@ static bool walk_all(struct walk *w)
     return tree_walk_run(&library, NS_INO_ROOT) == 0 && !w->has_skipped && walk_has_time(w);
 }
 
-static int visit_trashed(struct trash_scan *scan, const struct trash_record *t)
+static bool trash_has_time(void *arg)
 {
-    struct walk *w = scan->arg;
+    const struct walk *w = arg;
+
+    return walk_has_time(w) && vs_now_ns(w->fs->clock) < w->trash_until_ns;
+}
+
+static void note_trashed(void *arg, const struct trash_record *t, bool is_held)
+{
+    struct walk *w = arg;
     char path[TRASH_PATH_BYTES_MAX + 1];
 
-    if (!walk_has_time(w))
-        return 1;
-    if (!trash_is_item(t) || !S_ISREG(t->mode) || trash_is_in_metadata(t))
-        return 0;
-    if (content_needs_lost(w, trash_kept_ino(t)) != 1)
-        return 0;
     w->trashed_count++;
     if (t->place.path_len == 0)
-        return 0;
+        return;
     snprintf(path, sizeof(path), "%.*s", (int)t->place.path_len, t->place.path);
     if (vs_json_count(w->trashed) < LOST_FILES_NAMED)
         vs_json_add_text(w->trashed, path);
-    if (trash_hold_of(&w->trash, t) != TRASH_HOLD_NONE && vs_json_count(w->held) < LOST_FILES_NAMED)
+    if (is_held && vs_json_count(w->held) < LOST_FILES_NAMED)
         vs_json_add_text(w->held, path);
-    return 0;
 }
 
-static void add_trashed(struct walk *w, struct vs_json *j)
+/* True: only the trash has lost chunks. It gets at most half of the time. */
+static bool search_trash(struct walk *w)
 {
-    struct trash_scan scan = { .from = 1, .arg = w };
+    const struct lost_in_trash q = { w->fs->meta,    w->lost,      w->lost_count,
+                                     trash_has_time, note_trashed, w };
+    const int64_t now_ns = vs_now_ns(w->fs->clock);
 
-    if (trash_state_read(w->fs->meta, &w->trash) < 0 || w->trash.files == 0)
-        return;
-    scan.to = w->trash.next_seq;
+    w->trash_until_ns = now_ns + (w->until_ns - now_ns) / 2;
     w->trashed = vs_json_array();
     w->held = vs_json_array();
-    (void)trash_log_scan(w->fs->meta, &scan, visit_trashed);
-    vs_json_set(j, "lost_in_trash", w->trashed);
-    vs_json_set(j, "lost_and_held", w->held);
-    vs_json_set_u64(j, "lost_in_trash_count", w->trashed_count);
+    return lost_in_trash_search(&q);
 }
 
 static int64_t members_set(struct vs_json *j, struct vs_json *named, uint64_t count,
@@ -205,11 +202,16 @@ static int64_t add_until(struct vsfs *fs, const struct vs_id *lost, size_t count
 
     (void)mirror_records_add(fs->meta, records);
     w.mirrors = vs_json_get(records, "mirrors");
-    is_complete = walk_all(&w) && count < CENSUS_LOST_MAX;
+    is_complete = search_trash(&w) || (walk_all(&w) && count < CENSUS_LOST_MAX);
     name_best_mirror(&w, j);
     vs_json_free(records);
-    if (is_complete && w.found == 0)
-        add_trashed(&w, j);
+    if (is_complete && w.found == 0 && w.trashed_count > 0) {
+        vs_json_set(j, "lost_in_trash", vs_take(&w.trashed));
+        vs_json_set(j, "lost_and_held", vs_take(&w.held));
+        vs_json_set_u64(j, "lost_in_trash_count", w.trashed_count);
+    }
+    vs_json_free(w.trashed);
+    vs_json_free(w.held);
     return members_set(j, w.named, w.found, is_complete);
 }
 

@@ -1,8 +1,8 @@
 /* lost_files: counts the files with lost chunks, and lists the first of them.
  *
- * It walks the tree, the inbox included, for at most LOST_FILES_MS, and reports whether it has read
- * all of it. A film that has lost only its probe chunk (fs/mount/jobs/probe_chunk.h) gets a new
- * one.
+ * Unless the trash accounts for all of them, it walks the tree, the inbox included, for at most
+ * LOST_FILES_MS, and reports whether it has read all of it. A film that has lost only its probe
+ * chunk (fs/mount/jobs/probe_chunk.h) gets a new one.
  *
  * Threads: those of fs->ops, because the walk blocks on the metadata. */
 #ifndef VS_FS_MOUNT_JOBS_LOST_FILES_H
@@ -22,7 +22,7 @@ struct census_report;
  *   lost_files_complete  false: there may be more than were counted
  *   lost_files_mirror    the id of the mirror that has most of them, if any has one
  *   lost_files_mirrored  how many that has
- * If the library has none of them, the trash is searched too:
+ * If only the trash has such files:
  *   lost_in_trash        up to LOST_FILES_NAMED paths of deleted files and earlier versions
  *   lost_in_trash_count  their number
  *   lost_and_held        the same paths for those that are held

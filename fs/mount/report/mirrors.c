@@ -89,11 +89,19 @@ int mirrors_add(struct vsfs *fs, struct vs_json *report)
     return r;
 }
 
+static bool is_damaged_file_shown(struct name_filter *filter, const struct vs_json *path)
+{
+    if (vs_json_text(path) == NULL)
+        return false;
+    return filter->reader->kind == READER_ADMIN || name_filter_finds(filter, vs_json_text(path));
+}
+
 /* The record stays, because its mirror needs it also after the folder was renamed. */
 static void hide_source(struct name_filter *filter, struct vs_json *record)
 {
     const char *source = vs_json_get_text(record, "source");
 
+    name_filter_apply(filter, record, "damaged_files", is_damaged_file_shown);
     if (source == NULL || name_filter_allows(filter, source))
         return;
     vs_json_set_text(record, "source", READER_HIDDEN_PATH);

@@ -20,7 +20,8 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
                              char ret[MIRRORS_IDENTITY_BYTES]);
 /* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
-/* In those records, hide each "source" that the reader may not see, and set "source_hidden". */
+/* In those records, hide each "source" that the reader may not see, and set "source_hidden". Such
+ * paths are also removed from "damaged_files". */
 void mirrors_hide_sources(struct name_filter *filter, struct vs_json *report);
 
 /* Say whether this attribute is the record of a mirror, or the list of all records. */

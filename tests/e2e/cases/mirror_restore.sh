@@ -126,6 +126,7 @@ echo ours >"$home/taxes" && echo theirs >"$offsite/taxes"
 mirror 1 '[.copied, (.damaged | length)]' '[1,1]' --verify "$home" "$offsite"
 reported vs status "$home" | finds -F "ago, to $offsite; damaged"
 equal "safe" "$(refute vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
+equal "the damaged copies" "$(MNT=$home vs_status '.problems[] | select(.cause == "mirror_damaged") | .files | tojson')" '["video"]'
 rm "$home/taxes"
 MNT=$home cured_at_once mirror_damaged mirror
 cmp "$home/video" "$offsite/video"

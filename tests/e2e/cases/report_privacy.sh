@@ -74,6 +74,14 @@ for report in status records mirrors; do only_the_team_sees $report SECRET-case;
 shows as_nobody mirrors '"source":"(private)"'
 await "$PATIENCE_S" alerts_have mirror_overdue
 
+echo "== the damaged copies of a mirror of the whole library"
+echo text >"$private/SECRET-copied.txt"
+record=$(jq -cn --arg path "${private#"$MNT"/}/SECRET-copied.txt" \
+    '{source: "", source_identity: "", destination: "/usb", runs: 1, created_s: now | floor, damaged: 1, damaged_files: [$path]}')
+setfattr -n user.vstackfs.mirror:0123456789abcdef -v "$record" "$MNT"
+for report in status records mirrors; do only_the_team_sees $report SECRET-copied; done
+setfattr -x user.vstackfs.mirror:0123456789abcdef "$MNT"
+
 echo "== a hold; no command without its folder is offered instead"
 trash policy "$private" hold
 make_bytes "$private/SECRET-held.bin" 1000
