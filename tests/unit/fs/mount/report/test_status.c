@@ -5,6 +5,7 @@
 #include "fs/mount/jobs/lost_files.h"
 #include "fs/mount/report/status.h"
 #include "meta/inventory/census_keeper.h"
+#include "meta/model/trash_op.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/store_twist.h"
 #include "tests/support/timing.h"
@@ -206,6 +207,32 @@ static void one_damaged_file_or_directory_hides_no_other_lost_file(void **state)
     meta_twist_set(r->fs.meta, NULL, NULL);
 }
 
+/* The search of a large library would not end in time. */
+static void a_loss_in_the_trash_is_known_without_listing_the_library(void **state)
+{
+    struct rig *r = *state;
+    struct damage no_listing = { NS_INO_ROOT, META_READDIR, -VS_ECORRUPT };
+    struct ns_entry e = trash_op_config(7);
+    bool complete = false;
+    struct vs_json *j;
+
+    assert_int_equal(vsfs_change(&r->fs, &e, NULL), 0);
+    rig_store(r, NS_INO_ROOT, "film", r->bytes, 100000);
+    e = (struct ns_entry){
+        .kind = NS_E_UNLINK, .parent = NS_INO_ROOT, .name = "film", .name_len = 4
+    };
+    assert_int_equal(vsfs_change(&r->fs, &e, NULL), 0);
+    rig_stores_down(r, 3, true);
+    r->fs.meta = meta_twist_new(r->fs.meta);
+    meta_twist_set(r->fs.meta, answer_damaged, &no_listing);
+    j = status(r);
+    meta_twist_set(r->fs.meta, NULL, NULL);
+    assert_int_equal(vs_json_get_bool(j, "lost_files_complete", &complete), 0);
+    assert_true(complete);
+    assert_int_equal(number(j, "lost_in_trash_count"), 1);
+    vs_json_free(j);
+}
+
 static void say_full(void *arg, struct store_health *h)
 {
     (void)arg;
@@ -388,6 +415,7 @@ int main(void)
         RIG_TEST(every_number_of_stores_down_is_said),
         RIG_TEST(files_that_cannot_be_read_are_named),
         RIG_TEST(one_damaged_file_or_directory_hides_no_other_lost_file),
+        RIG_TEST(a_loss_in_the_trash_is_known_without_listing_the_library),
         RIG_TEST(a_full_disk_is_said),
         RIG_TEST(a_store_that_takes_no_puts_is_said_with_its_reason),
         RIG_TEST(less_redundancy_than_there_could_be_is_said),
