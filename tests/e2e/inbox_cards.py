@@ -9,7 +9,6 @@ copy. In the end the library must have each card exactly once, whole and unmixed
 """
 import os
 import random
-import re
 import subprocess
 import sys
 import time
@@ -35,8 +34,6 @@ COPIES = ['cp -r "$0"/* "$1"', 'cp -a "$0"/* "$1"', 'rsync -aI "$0/" "$1"', 'tar
 HASTY_PAUSES_S = [3, 5, 6]
 # Copies to one path need a pause of over 2 s. Without it, duplicates may wait in the inbox for an hour.
 PAUSE_S = 2.5
-# tar unlinks a name that exists, and fails for that file if the waiting card is published between the two calls.
-TAR_WAS_OVERTAKEN = re.compile(r"(tar: [^\n]*: Cannot open: File exists\n)+tar: Exiting with failure status[^\n]*\n")
 
 
 def read_tree(top):
@@ -74,10 +71,6 @@ class Round:
         target.mkdir(exist_ok=True)
         command = ["sh", "-c", self.random.choice(COPIES), source, target]
         result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
-        if step == "last" and TAR_WAS_OVERTAKEN.fullmatch(result.stderr):
-            print(f"{self.name}: copied again, as the manual says, after: {result.stderr}")
-            time.sleep(PAUSE_S)
-            result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
         assert result.returncode == 0, f"{self.name}: {command[2]}: {result.stderr}"
 
     def begin(self):

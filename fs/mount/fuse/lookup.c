@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/report_reader.h"
+#include "fs/mount/inbox/found.h"
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/inode/provisional.h"
 #include <stdlib.h>
@@ -34,6 +35,18 @@ struct lookup {
 /* Reply to the request; no other function does. If `r` is 0, `nodeid` with `attr` was found. */
 static void lookup_answer(struct lookup *l, int r, uint64_t nodeid, const struct ns_attr *attr)
 {
+    const struct inbox_name at = inbox_name(l->parent, l->name, l->len);
+    const pid_t pid = fuse_req_ctx(l->req)->pid;
+    struct ns_attr found;
+
+    if (r == 0) {
+        inbox_found_note(l->fs->inbox, pid, at, attr);
+    } else if (r == -ENOENT && inbox_found_recall(l->fs->inbox, pid, at, &found)) {
+        l->node = inbox_node(l->fs, l->parent, l->name, l->len, found.ino);
+        r = l->node != NULL ? 0 : -ENOMEM;
+        nodeid = l->node != NULL ? l->node->ino : 0;
+        attr = &found;
+    }
     if (r == -ENOENT)
         dir_view_missing(l->fs->dirs, &l->moment, l->parent, l->name, l->len);
     if (r < 0)

@@ -8,8 +8,10 @@
  * Failure: the number is stored on the card's directory before the first file moves. After a crash,
  * an error or a pause, any mount therefore publishes the rest into the same folder.
  *
- * Locks: b->card_lock serialises all of this. Its holder or a waiter may have some inode->names, so
- * those of the other files are taken with a timeout. */
+ * Locks: one thread of one mount does all of this, by the card's lease (fs/mount/inbox/lease.h).
+ * The entry that stores the number, and each PUBLISH, apply only while it has that lease. Its
+ * holder or a waiter may have some inode->names, so those of the other files are taken with a
+ * timeout. */
 #include "fs/mount/inbox/card.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -25,7 +27,7 @@
 #include <time.h>
 
 #define ENTRIES_MAX (1u << 18) /* Further files follow as the rest of the card. */
-#define TRIES_MAX   16         /* Each retry means that another mount has moved a file. */
+#define TRIES_MAX   16         /* Each retry means that a user has changed the card. */
 #define LOCK_WAIT_S 2
 
 struct inbox_dir *inbox_card_find(struct inbox *b, uint64_t dir)
@@ -228,11 +230,11 @@ static int source_dir_make(struct vsfs *fs, struct card_entry *e, struct inbox_n
         r = inbox_respell_new_dir(fs, at.dir, name, &at.len);
         at = inbox_name(at.dir, name, at.len);
         if (r >= 0)
-            r = names_make(fs, &owner, at.dir, at.text, at.len, e->attr.mode, 0, NULL, &dir);
+            r = inbox_dir_make(fs, &owner, at, e->attr.mode, &dir);
         if (r == 0)
             r = source_dir_copy_access(fs, &e->attr, &dir);
     }
-    if (r == -EEXIST) /* Another mount publishes the card, too. */
+    if (r == -EEXIST) /* A user has just made it. */
         r = inbox_stat(fs, at, &dir);
     if (r < 0)
         return r;
@@ -337,6 +339,7 @@ static int card_publish(struct card *c, unsigned number)
  * or an error. */
 static int card_try(struct card *c)
 {
+    INBOX_LEASE_SCOPE(lease);
     unsigned number = 0;
     struct inbox_route route;
     int64_t left_s;
@@ -344,11 +347,13 @@ static int card_try(struct card *c)
 
     if (card_idle_s(c) < CARD_WAIT_S || inbox_dir_busy(c->fs, c->top.ino))
         return CARD_WAIT_S;
-    VS_LOCK_SCOPE(&c->fs->inbox->card_lock);
+    r = inbox_lease_card(c->fs, c->top.at, false, &lease);
+    if (r < 0)
+        return r == -EAGAIN ? CARD_WAIT_S : r;
     r = card_read(c);
     if (r < 0 || c->newest.ino == 0)
         return r;
-    /* The newest change may be another mount's, which is publishing the card. */
+    /* The newest change may be that of a copy through another mount. */
     if (c->has_writers || llabs(vsfs_now(c->fs).s - c->newest.ctime.s) <= INBOX_BATCH_GAP_S)
         return CARD_WAIT_S;
     /* Only the mount that receives a copy knows whether it is idle. */
@@ -386,20 +391,24 @@ static int card_run(struct vsfs *fs, const struct inbox_settle *s)
 {
     struct card c = { .fs = fs, .top = card_top(fs->inbox, s->ino) };
     int r = c.top.ino != 0 ? card_try(&c) : -ESTALE;
-    struct inbox_task newer;
+    struct inbox_task other;
 
     vs_buf_close(&c.entries);
     if (r == -ESTALE) /* It was renamed, so its files may belong to no card any more. */
         inbox_recover_soon(fs);
     if (r == 0 || r == -ESTALE || r == -ECANCELED)
         return 0;
-    if (r == -ENOENT) /* Another mount has published a file. */
+    if (r == -ENOENT) /* A user has removed a file. */
         r = CARD_WAIT_S;
     if (r < 0) {
         card_log_failure(&c, r);
         r = r == -EEXIST || r == -EACCES ? INBOX_REFUSED_WAIT_S : CARD_REST_WAIT_S;
     }
-    return inbox_waiting_find(fs->inbox, c.top.ino, &newer) ? 0 : card_schedule(fs, &c.top, r);
+    /* Another attempt may have seen only a part of the card, and chosen a long wait for that. */
+    if (inbox_waiting_find(fs->inbox, c.top.ino, &other) &&
+        other.due_ns <= vs_now_ns(fs->clock) + r * VS_NS_PER_S)
+        return 0;
+    return card_schedule(fs, &c.top, r);
 }
 
 int inbox_card_file_ready(struct vsfs *fs, const struct inbox_settle *s)
@@ -425,14 +434,16 @@ static int64_t next_card_ns(const struct card *c, const struct ns_attr *file)
 static int card_publish_urgent(struct vsfs *fs, const struct inbox_settle *s)
 {
     struct card c = { .fs = fs, .urgent = s };
+    INBOX_LEASE_SCOPE(lease);
     struct ns_attr file;
     unsigned number = 0;
     int r;
 
     inbox_dir_active(fs->inbox, s->at.dir);
     c.top = card_top(fs->inbox, s->at.dir);
-    VS_LOCK_SCOPE(&fs->inbox->card_lock);
-    r = inbox_stat(fs, s->at, &file);
+    r = inbox_lease_card(fs, c.top.at, true, &lease);
+    if (r == 0)
+        r = inbox_stat(fs, s->at, &file);
     if (r < 0)
         return r;
     c.next_card_ns = s->at_once ? 0 : next_card_ns(&c, &file);

@@ -35,6 +35,7 @@ int card_number_store(struct vsfs *fs, uint64_t dir, unsigned number)
 {
     char text[NUMBER_BYTES];
     struct ns_entry e = { .kind = NS_E_SETXATTR,
+                          .lock_holder = fs->mount,
                           .ino = dir,
                           .name = NUMBER_XATTR,
                           .name_len = strlen(NUMBER_XATTR),
@@ -112,35 +113,6 @@ static int card_compare(struct card *c, struct inbox_name folder, bool is_previo
     return r < 0 ? r : (int)card_fit_of(&sum);
 }
 
-/* -ENOENT: a file has left the card since it was read. */
-static int card_check_files_remain(const struct card *c)
-{
-    for (size_t n = 0; n < card_entry_count(c); n++) {
-        const struct card_entry *e = card_entry(c, n);
-        struct ns_attr now;
-        int r;
-
-        if (S_ISDIR(e->attr.mode))
-            continue;
-        r = inbox_stat(c->fs, e->at, &now);
-        if (r < 0 || now.ino != e->attr.ino)
-            return r < 0 ? r : -ENOENT;
-    }
-    return 0;
-}
-
-/* A comparison takes many requests. If another mount publishes the card meanwhile, its folder can
- * seem to belong to a different card. That mount stores its number first, and takes each file out
- * of the card before the folder gets it, so both are checked afterwards. -ENOENT: choose again. */
-static int card_check_choice(const struct card *c, int previous, int chosen)
-{
-    const int stored = number_load(c->fs, c->top.ino);
-
-    if (stored < 0 || stored == chosen)
-        return stored < 0 ? stored : 0;
-    return stored != previous ? -ENOENT : card_check_files_remain(c);
-}
-
 int card_choose(struct card *c, unsigned *ret_number)
 {
     const int last = c->fs->opt.taken == NS_TAKEN_REFUSE ? 1 : NS_NAME_NUMBER_MAX;
@@ -164,6 +136,5 @@ int card_choose(struct card *c, unsigned *ret_number)
     best_fit = card_compare(c, inbox_name_numbered(folder, *ret_number), best == previous);
     if (best_fit < 0 || best_fit == CARD_FIT_NONE)
         return best_fit < 0 ? best_fit : -ESTALE;
-    r = card_check_choice(c, previous, best);
-    return r < 0 ? r : best_fit;
+    return best_fit;
 }

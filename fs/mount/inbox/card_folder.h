@@ -1,6 +1,6 @@
 /* card_folder: chooses the library folder for the waiting files of a card. For card.c alone.
  *
- * Threads: ops threads that hold b->card_lock. The functions wait for the metadata. */
+ * Threads: ops threads that have the lease of the card. The functions wait for the metadata. */
 #ifndef VS_FS_MOUNT_INBOX_CARD_FOLDER_H
 #define VS_FS_MOUNT_INBOX_CARD_FOLDER_H
 
@@ -39,9 +39,9 @@ static inline size_t card_entry_count(const struct card *c)
 }
 
 /* Find the best folder, and leave the entries compared with it. Returns its enum card_fit. -EEXIST:
- * there is none. -ENOENT: another mount is publishing the card. */
+ * there is none. */
 int card_choose(struct card *c, unsigned *ret_number);
-/* Record on a directory of the inbox which folder gets its files. */
+/* Record on a directory of the inbox which folder gets its files. -ENOLCK: the lease is lost. */
 int card_number_store(struct vsfs *fs, uint64_t dir, unsigned number);
 
 #endif

@@ -1,5 +1,6 @@
 /* files: opens, closes and changes files with the rules of the inbox. */
 #include "common/base/cleanup.h"
+#include "fs/mount/inbox/found.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include <errno.h>
@@ -46,6 +47,8 @@ int inbox_open(struct vsfs *fs, const struct names_caller *who, uint64_t ino, in
     int r = i != NULL ? files_open(fs, i, files_open_writes(flags), &f) : -ENOMEM;
 
     *ret_keep_pages = false;
+    if (by_inbox && i != NULL)
+        inbox_found_drop(fs->inbox, inbox_name_of(i));
     inode_put(fs->inodes, i);
     if (r == 0)
         r = files_load(fs, f, truncate && !by_inbox, ret_keep_pages);

@@ -13,7 +13,7 @@
  * beginning, the longer file replaces it. Emptied directories are hidden, and removed after
  * INBOX_DIR_WAIT_S without any operation in the inbox. The files of a camera card or disc wait for
  * each other (fs/mount/inbox/card.h). fs/mount/inbox/route.h has the checks of spelling, privacy
- * and sync tools.
+ * and sync tools, and fs/mount/inbox/lease.h keeps the mounts of a cluster apart.
  *
  * Happy path: the file is flushed and from then on "expected", so that a lookup at its place in the
  * tree waits; it is released, a PUBLISH moves it, and it gets an alias and a line in the log.
@@ -80,7 +80,7 @@ int inbox_find(struct vsfs *fs, uint64_t parent, const char *name, size_t len,
                struct names_found *ret);
 
 /* These are like names_create() and the other functions of fs/mount/tree/names.h. Only a new file
- * may take the name of an alias. */
+ * may take the name of an alias. -ESTALE: a directory needs inbox_respell_new_dir() again. */
 int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
                  size_t len, uint32_t mode, struct inode **ret);
 int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,

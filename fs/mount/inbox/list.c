@@ -99,6 +99,7 @@ int inbox_recover(struct vsfs *fs)
 int inbox_resume(struct vsfs *fs, struct handover_record **records, size_t count)
 {
     inbox_aliases_restore(fs->inbox, records, count);
+    inbox_leases_release_stale(fs);
     if (fs->is_viewer || recovery_postpone(fs))
         return 0;
     inbox_dirs_sweep_later(fs);
@@ -202,7 +203,7 @@ static void list_why(struct vsfs *fs, struct vs_json *j, uint64_t dir, const str
     else if (is_interrupted(&e->attr))
         reason = "its writer did not finish; copy it again, or keep it as it is: "
                  "vstackfs inbox publish NAME";
-    else if (is_timed)
+    else if (is_timed && e->attr.size == 0)
         reason = "is empty, and is published soon if it stays so";
     else if (failure == -EEXIST)
         reason = "its name is taken in the library; rename one of the two";

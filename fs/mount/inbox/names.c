@@ -2,17 +2,12 @@
  *
  * A stored name hides an alias. The alias of a film is added before its PUBLISH, and is found as
  * soon as the stored name is removed. */
-#include "common/base/cleanup.h"
+#include "fs/mount/inbox/found.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/model/name.h"
 #include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
 #include <sys/stat.h>
-
-#define PROC_PATH_BYTES 32
-#define PROC_NAME_BYTES 32
 
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
 {
@@ -107,12 +102,23 @@ int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
     return 0;
 }
 
+int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox_name at,
+                   uint32_t mode, struct ns_attr *ret)
+{
+    INBOX_LEASE_SCOPE(lease);
+    const int r = inbox_twin_lease_dir(fs, at, &lease);
+
+    return r < 0 ? r : names_make(fs, who, at.dir, at.text, at.len, mode, 0, NULL, ret);
+}
+
 int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
                size_t len, uint32_t mode, uint32_t rdev, const char *target, struct ns_attr *ret)
 {
     int r = name_is_free(fs, parent, name, len);
 
-    if (r == 0)
+    if (r == 0 && S_ISDIR(mode) && inbox_has_dir(fs->inbox, parent))
+        r = inbox_dir_make(fs, who, inbox_name(parent, name, len), mode, ret);
+    else if (r == 0)
         r = names_make(fs, who, parent, name, len, mode, rdev, target, ret);
     if (r < 0)
         return r;
@@ -210,14 +216,9 @@ int inbox_unlink(struct vsfs *fs, uint64_t parent, const char *name, size_t len)
 
 static enum inbox_intent process_intent(pid_t pid)
 {
-    char path[PROC_PATH_BYTES], program[PROC_NAME_BYTES] = "";
-    VS_AUTO_FD int fd = -1;
+    char program[INBOX_PROGRAM_BYTES];
 
-    snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
-    fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0 || read(fd, program, sizeof(program) - 1) < 0)
-        return INBOX_INTENT_UNKNOWN;
-    program[strcspn(program, "\n")] = '\0';
+    inbox_process_name(pid, program);
     return inbox_intent_of(program);
 }
 
@@ -260,8 +261,13 @@ int inbox_remove(struct vsfs *fs, const struct names_caller *who, pid_t pid, uin
     struct names_found found;
     int r;
 
-    if (!is_in_inbox || intent == INBOX_INTENT_REPLACE)
+    if (!is_in_inbox)
         return inbox_unlink(fs, parent, name, len);
+    inbox_found_drop(fs->inbox, at);
+    if (intent == INBOX_INTENT_REPLACE) {
+        r = inbox_unlink(fs, parent, name, len);
+        return r == -ENOENT ? 0 : r; /* The file was published after the kernel's lookup. */
+    }
     r = names_find(fs, parent, name, len, &found);
     if (r < 0)
         return r;

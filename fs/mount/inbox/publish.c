@@ -20,6 +20,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#define LOST_LEASE_WAIT_S 10
+
 enum publish_mode {
     PUBLISH_NORMAL,
     PUBLISH_OR_WAIT,   /* The file may wait for its directory (fs/mount/inbox/private.c). */
@@ -252,6 +254,7 @@ static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
                           .base_version = look->part_version,
                           .count = look->version };
     struct inbox_name to = numbered_name(fs, s, look, mode);
+    INBOX_LEASE_SCOPE(lease);
     struct ns_attr there;
     int r = inbox_rename_stored(fs, s->at, to);
 
@@ -263,8 +266,9 @@ static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
     if (look->fills_holes && inbox_stat(fs, inbox_target(fs->inbox, *name), &there) == 0 &&
         there.ino == look->part && there.version == look->part_version)
         e.taken = NS_TAKEN_REPLACE;
-    VS_LOCK_SCOPE(inbox_twin_lock(fs->inbox, *name));
-    r = inbox_twin_avoid(fs, *name, target, e.taken, &to);
+    r = s->card_dir == 0 ? inbox_lease_name(fs, *name, &lease) : 0; /* The card has one. */
+    if (r == 0)
+        r = inbox_twin_avoid(fs, *name, target, e.taken, &to);
     if (r == 1) {
         e.taken = e.taken == NS_TAKEN_REFUSE ? NS_TAKEN_REFUSE : NS_TAKEN_KEEP_BOTH;
         r = inbox_rename_stored(fs, *name, to);
@@ -278,6 +282,7 @@ static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
     /* With `at_once` the owner of the mount has decided, so access rights are not checked. */
     if (!s->at_once)
         e.taken |= NS_TAKEN_CHECKED;
+    e.lock_holder = s->card_dir != 0 ? fs->mount : lease.mount;
     e.name = name->text;
     e.name_len = name->len;
     return vsfs_change(fs, &e, ret);
@@ -315,6 +320,11 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     inbox_unexpect(fs, s->ino);
     if (r == -EACCES)
         wait_for(fs, s, look->version, 0, INBOX_FOR_RIGHTS, INBOX_REFUSED_WAIT_S);
+    if (r == -ENOLCK && s->card_dir == 0) {
+        const struct inbox_settle again = { .ino = s->ino, .at = name };
+
+        wait_for(fs, &again, look->version, 0, INBOX_FOR_NOTHING, LOST_LEASE_WAIT_S);
+    }
     return r;
 }
 

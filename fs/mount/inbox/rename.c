@@ -200,6 +200,20 @@ static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const s
         notify_attr(fs->notify, a->dir);
 }
 
+/* 1: the kernel must look up the new name again, of which the library has got a twin. */
+static int rename_entry(struct vsfs *fs, const struct rename_ends *e, const struct ns_entry *entry,
+                        struct ns_answer *ret)
+{
+    const bool is_respelling = inbox_name_equal_folded(&e->from, &e->to);
+    const bool names_dir = found_dir(&e->src) && e->dst.kind == NAMES_NONE && !is_respelling;
+    INBOX_LEASE_SCOPE(lease);
+    const int r = names_dir ? inbox_twin_lease_dir(fs, e->to, &lease) : 0;
+
+    if (r < 0)
+        return r == -ESTALE ? 1 : r;
+    return vsfs_change(fs, entry, ret);
+}
+
 static int rename_stored(struct vsfs *fs, struct rename_ends *e)
 {
     struct ns_entry entry = { .kind = NS_E_RENAME,
@@ -225,7 +239,7 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
         lost_name_begin(dst);
     r = target_check(fs, e);
     if (r == 0)
-        r = vsfs_change(fs, &entry, &answer);
+        r = rename_entry(fs, e, &entry, &answer);
     if (r == -EEXIST && (e->flags & RENAME_NOREPLACE) == 0)
         r = -ESTALE;
     if (r == 0)

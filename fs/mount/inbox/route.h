@@ -4,7 +4,7 @@
 #ifndef VS_FS_MOUNT_INBOX_ROUTE_H
 #define VS_FS_MOUNT_INBOX_ROUTE_H
 
-#include "fs/mount/inbox/state.h"
+#include "fs/mount/inbox/lease.h"
 
 /* ---- functions of fs/mount/inbox/route.c ---- */
 struct inbox_route {
@@ -16,6 +16,11 @@ struct inbox_route {
 };
 /* Directories of the path that have a twin in the library take its spelling. (waits) */
 int inbox_route_find(struct vsfs *fs, uint64_t dir, struct inbox_route *ret);
+
+/* ---- functions of fs/mount/inbox/names.c ---- */
+/* Like names_make(), for a directory in the inbox. -ESTALE: see inbox_twin_lease_dir(). (waits) */
+int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox_name at,
+                   uint32_t mode, struct ns_attr *ret);
 
 /* ---- functions of fs/mount/inbox/private.c ---- */
 /* Return the mode with which the file may be published. */
@@ -41,11 +46,12 @@ void inbox_index_note(struct inbox *b, struct inbox_name at);
 void inbox_indexes_expire(struct inbox *b, int64_t now_ns);
 
 /* ---- functions of fs/mount/inbox/twin.c ---- */
-/* Return the lock for this name, its twins, and their numbered names. */
-pthread_mutex_t *inbox_twin_lock(struct inbox *b, struct inbox_name at);
+/* Take the lease for a name that a directory is about to get. -ESTALE: the library has got a twin
+ * of it since inbox_respell_new_dir(). (waits) */
+int inbox_twin_lease_dir(struct vsfs *fs, struct inbox_name at, struct inbox_lease *lease);
 /* Check that a PUBLISH of the file at `at` into `target`, with the enum ns_taken `taken`, makes no
  * twin. 0: it does not; 1: it needs the inbox name *ret, and must replace nothing; -EEXIST: the
- * file is refused. The caller holds inbox_twin_lock(). (waits) */
+ * file is refused. The caller has the lease of the name or card. (waits) */
 int inbox_twin_avoid(struct vsfs *fs, struct inbox_name at, uint64_t target, uint8_t taken,
                      struct inbox_name *ret);
 

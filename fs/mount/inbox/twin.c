@@ -13,8 +13,6 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-#define LOCK_KEY_BYTES 64 /* A number may shorten a long name. */
-
 /* ---- directories ---- */
 
 static void name_store(struct inbox_name from, char *name, size_t *len)
@@ -88,22 +86,23 @@ int inbox_respell_new_dir(struct vsfs *fs, uint64_t parent, char *name, size_t *
     return 1;
 }
 
-/* ---- files ---- */
-
-pthread_mutex_t *inbox_twin_lock(struct inbox *b, struct inbox_name at)
+int inbox_twin_lease_dir(struct vsfs *fs, struct inbox_name at, struct inbox_lease *lease)
 {
-    const struct inbox_key key = inbox_key(0, at.text, file_stem_bytes(at.text, at.len));
-    size_t len = 0;
-    unsigned hash;
+    char name[NS_NAME_BYTES_MAX + 1];
+    size_t len;
+    int r;
 
-    /* "a.mp4" may become "a (2).mp4", so only the stem before any parenthesis counts. */
-    while (len < key.len && len < LOCK_KEY_BYTES && key.text[len] != '(')
-        len++;
-    while (len > 0 && key.text[len - 1] == ' ')
-        len--;
-    HASH_VALUE(key.text, len, hash);
-    return &b->twin_locks[hash % INBOX_TWIN_LOCKS];
+    if (!inbox_has_dir(fs->inbox, at.dir))
+        return 0;
+    r = inbox_lease_name(fs, at, lease);
+    if (r < 0 || lease->mount == 0)
+        return r;
+    name_store(at, name, &len);
+    r = inbox_respell_new_dir(fs, at.dir, name, &len);
+    return r == 1 ? -ESTALE : r;
 }
+
+/* ---- files ---- */
 
 /* Say whether PUBLISH would drop the file at `at` as a duplicate of `there`. */
 static bool is_dropped_for(struct vsfs *fs, struct inbox_name at, const struct ns_attr *there)

@@ -19,6 +19,7 @@
 #define INBOX_PATH_MAX    4096
 #define INBOX_RESULTS_MAX 64 /* number of results that `inbox ls` shows */
 #define INBOX_RECENT_MAX  64
+#define INBOX_FOUND_MAX   64
 #define INBOX_DIR_BUCKETS 4096
 #define INBOX_TWIN_LOCKS  64
 #define INBOX_DEPTH_MAX   256 /* number of directories in a path below the inbox */
@@ -93,11 +94,19 @@ struct inbox_recent {
     int64_t until_ns;
 };
 
+/* The file that a process has looked up last (fs/mount/inbox/found.c). */
+struct inbox_found {
+    pid_t pid;
+    struct inbox_name at;
+    struct ns_attr attr;
+    int64_t until_ns;
+};
+
 struct inbox {
     struct vsfs *fs;
     pthread_mutex_t lock;
-    pthread_mutex_t card_lock; /* see fs/mount/inbox/card.c */
-    /* held from the search for a twin until the PUBLISH; inside card_lock, outside `lock` */
+    /* These belong to fs/mount/inbox/lease.h, and are taken in this order, outside `lock`. */
+    pthread_mutex_t card_lock;
     pthread_mutex_t twin_locks[INBOX_TWIN_LOCKS];
     pthread_cond_t changed; /* signalled when a task or a publish has ended */
     bool stopping;
@@ -111,6 +120,7 @@ struct inbox {
     struct inbox_video *videos;
     struct inbox_stem *stems;
     struct inbox_recent recent[INBOX_RECENT_MAX];
+    struct inbox_found found[INBOX_FOUND_MAX];
     struct vs_list expected, waits, waiting;
     unsigned expected_count, waiting_count;
     struct inbox_result results[INBOX_RESULTS_MAX]; /* a ring */

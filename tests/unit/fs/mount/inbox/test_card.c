@@ -1,6 +1,7 @@
 /* Rules of fs/mount/inbox/card.c and card_rules.c: a card is published as one unit. */
 #include "fs/mount/inbox/card_rules.h"
-#include "fs/mount/write/orphan.h"
+#include "fs/mount/inbox/lease.h"
+#include "meta/names/file_lock.h"
 #include "tests/support/meta_fail.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
@@ -233,113 +234,128 @@ static void a_publish_that_fails_halfway_is_finished_in_the_same_folder(void **s
     check_card(r, "AVCHD (2)", "two", 3);
 }
 
-/* Another mount, which publishes one file of the waiting card into "AVCHD (2)". */
-struct rival {
+/* ---- two mounts ---- */
+
+#define OWN_MOUNT   7
+#define OTHER_MOUNT 8
+
+static void mount_entry(struct vsfs *fs, enum ns_entry_kind kind, uint64_t mount)
+{
+    assert_int_equal(vsfs_change(fs, &(struct ns_entry){ .kind = kind, .mount = mount }, NULL), 0);
+}
+
+static void join_cluster(struct names_rig *r)
+{
+    r->fs->mount = OWN_MOUNT;
+    mount_entry(r->fs, NS_E_MOUNT, OWN_MOUNT);
+    mount_entry(r->fs, NS_E_MOUNT, OTHER_MOUNT);
+}
+
+/* Let the other mount take or release all leases. */
+static int other_mount_lock(struct vsfs *fs, enum file_lock_type type)
+{
+    const struct file_lock lock = {
+        .mount = OTHER_MOUNT, .holder = 1, .last = FILE_LOCK_END, .type = type
+    };
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf value = { 0 };
+    struct ns_entry e = { .kind = NS_E_LOCK, .ino = INBOX };
+
+    assert_int_equal(file_locks_encode(&lock, 1, &value), 0);
+    e.value = value.data;
+    e.value_len = value.len;
+    return vsfs_change(fs, &e, NULL);
+}
+
+static void a_card_waits_until_the_mount_with_its_lease_has_ended(void **state)
+{
+    struct names_rig *r = *state;
+
+    join_cluster(r);
+    put_card(r, "one");
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), 0);
+    pause_for(r, CARD_REST_WAIT_S);
+    assert_int_equal(file_count(r, INBOX, "AVCHD"), 3);
+    mount_entry(r->fs, NS_E_MOUNT_END, OTHER_MOUNT);
+    pause_for(r, CARD_WAIT_S);
+    check_card(r, "AVCHD", "one", 3);
+}
+
+static void a_lease_whose_release_has_failed_is_released_later(void **state)
+{
+    struct names_rig *r = *state;
+    struct inbox_lease lease = { 0 };
+
+    r->fs->meta = meta_fail_new(r->fs->meta, r->fs->exec);
+    join_cluster(r);
+    assert_int_equal(inbox_lease_name(r->fs, inbox_name(INBOX, "a", 1), &lease), 0);
+    meta_fail_changes(r->fs->meta, NS_E_LOCK, -EIO);
+    inbox_lease_close(&lease);
+    meta_fail_changes(r->fs->meta, NS_E_LOCK, 0);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), -EBUSY);
+    pause_for(r, VSFS_LOST_ANSWER_NS / VS_NS_PER_S);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), 0);
+}
+
+struct freeze {
     struct names_rig *r;
-    uint64_t card, files; /* the inbox directories AVCHD and AVCHD/BDMV */
-    const char *name;
-    bool has_run;
+    bool has_run, has_lost_lease;
+    uint64_t published; /* files in "AVCHD (2)" at that moment */
 };
 
-static uint64_t rival_mkdir(struct vsfs *fs, uint64_t parent, const char *name)
+/* The mount was frozen for so long that the other one could take its lease, if it had one. */
+static void freeze_mount(void *arg)
 {
-    struct names_caller owner;
+    struct freeze *f = arg;
+    struct vsfs *fs = f->r->fs;
     struct ns_attr attr;
 
-    (void)inbox_stat(fs, inbox_name(INBOX, "AVCHD", strlen("AVCHD")), &attr);
-    owner = (struct names_caller){ .uid = attr.uid, .gid = attr.gid };
-    (void)names_make(fs, &owner, parent, name, strlen(name), S_IFDIR | 0755, 0, NULL, &attr);
-    (void)inbox_stat(fs, inbox_name(parent, name, strlen(name)), &attr);
-    return attr.ino;
+    f->has_run = true;
+    f->has_lost_lease = other_mount_lock(fs, FILE_LOCK_EXCLUSIVE) == -EBUSY;
+    mount_entry(fs, NS_E_MOUNT_END, OWN_MOUNT);
+    assert_int_equal(other_mount_lock(fs, FILE_LOCK_EXCLUSIVE), 0);
+    assert_int_equal(other_mount_lock(fs, FILE_LOCK_NONE), 0);
+    mount_entry(fs, NS_E_MOUNT, OWN_MOUNT);
+    (void)inbox_stat(fs, inbox_name(ROOT, "AVCHD (2)", strlen("AVCHD (2)")), &attr);
+    (void)inbox_stat(fs, inbox_name(attr.ino, "BDMV", strlen("BDMV")), &attr);
+    f->published = attr.size;
 }
 
-/* The steps of card_publish(). Each may fail, because the mount under test was faster. */
-static void rival_publish(void *arg)
-{
-    struct rival *v = arg;
-    struct vsfs *fs = v->r->fs;
-    const size_t len = strlen(v->name);
-    struct ns_entry number = { .kind = NS_E_SETXATTR,
-                               .ino = v->card,
-                               .name = "user.vstack.card_number",
-                               .name_len = strlen("user.vstack.card_number"),
-                               .value = "2",
-                               .value_len = 1 };
-    struct ns_entry move = { .kind = NS_E_RENAME,
-                             .parent = v->files,
-                             .name = v->name,
-                             .name_len = len,
-                             .new_name = v->name,
-                             .new_name_len = len };
-    struct ns_entry publish = {
-        .kind = NS_E_PUBLISH, .taken = NS_TAKEN_REPLACE, .name = v->name, .name_len = len
-    };
-    struct ns_answer answer;
-
-    v->has_run = true;
-    (void)vsfs_change(fs, &number, NULL);
-    move.new_parent = rival_mkdir(fs, rival_mkdir(fs, INBOX, "AVCHD (2)"), "BDMV");
-    publish.parent = move.new_parent;
-    if (vsfs_change(fs, &move, NULL) < 0 || vsfs_change(fs, &publish, &answer) < 0)
-        return;
-    orphan_lost_name(fs, &answer.replaced);
-    orphan_wait();
-}
-
-struct race {
-    const char *name;  /* the file that the other mount publishes */
-    bool by_command;   /* Otherwise the card has been idle. */
-    bool is_same_copy; /* The inbox directory still has the number of the interrupted copy. */
-};
-
-/* The waiting card completes an interrupted copy in "AVCHD (2)". Returns false if its publishing
- * makes no more than `skipped` requests. */
-static bool check_rival_after(unsigned skipped, const struct race *race)
+static struct freeze check_freeze_after(unsigned requests)
 {
     struct names_rig rig, *r = &rig;
-    struct rival rival = { .r = r, .name = race->name };
+    struct freeze freeze = { .r = r };
 
     names_rig_open(r);
     r->fs->meta = meta_fail_new(r->fs->meta, r->fs->exec);
+    join_cluster(r);
     publish_card(r, "one");
-    put(r, "0.MTS", "tw");
-    pause_for(r, CARD_WAIT_S);
-    if (!race->is_same_copy)
-        publish_card(r, "one");
     put_card(r, "two");
     names_rig_settle(r);
-    rival.card = dir(r, INBOX, "AVCHD");
-    rival.files = dir(r, rival.card, "BDMV");
-    meta_fail_interleave(r->fs->meta, skipped, rival_publish, &rival);
-    if (race->by_command)
-        assert_int_equal(inbox_publish(r->fs, "AVCHD/BDMV/INDEX"), 0);
-    else
-        pause_for(r, CARD_WAIT_S);
+    meta_fail_interleave(r->fs->meta, requests, freeze_mount, &freeze);
+    (void)inbox_publish(r->fs, "AVCHD/BDMV/INDEX");
     meta_fail_interleave(r->fs->meta, 0, NULL, NULL);
-    for (unsigned n = 0; n < 2; n++)
+    if (freeze.has_lost_lease)
+        assert_int_equal(file_count(r, ROOT, "AVCHD (2)"), freeze.published);
+    for (unsigned n = 0; n < 3; n++)
         pause_for(r, CARD_REST_WAIT_S);
     assert_int_equal(names_rig_kind(r, ROOT, "AVCHD (3)"), NAMES_NONE);
     check_card(r, "AVCHD", "one", 3);
     check_card(r, "AVCHD (2)", "two", 3);
     names_rig_close(r);
-    return rival.has_run;
+    return freeze;
 }
 
-static void two_mounts_that_publish_one_card_choose_one_folder(void **state)
+static void a_mount_that_has_lost_the_lease_publishes_nothing_until_it_has_it_again(void **state)
 {
-    static const struct race races[] = {
-        { .name = "MOVIEOBJ", .by_command = true },
-        { .name = "0.MTS", .is_same_copy = true },
-    };
+    struct freeze freeze;
+    unsigned requests = 0, losses = 0;
 
     (void)state;
-    for (size_t n = 0; n < sizeof(races) / sizeof(races[0]); n++) {
-        unsigned skipped = 0;
-
-        while (check_rival_after(skipped, &races[n]))
-            skipped++;
-        assert_true(skipped > 10);
-    }
+    do {
+        freeze = check_freeze_after(requests++);
+        losses += freeze.has_lost_lease;
+    } while (freeze.has_run);
+    assert_true(losses > 10);
 }
 
 static void a_refused_card_stays_whole(void **state)
@@ -396,7 +412,9 @@ int main(void)
         NAMES_TEST(a_card_waits_for_a_cut_clip_until_it_is_published_by_command),
         NAMES_TEST(a_publish_that_fails_halfway_is_finished_in_the_same_folder),
         NAMES_TEST(a_card_that_is_moved_from_the_library_is_not_dropped),
-        cmocka_unit_test(two_mounts_that_publish_one_card_choose_one_folder),
+        NAMES_TEST(a_card_waits_until_the_mount_with_its_lease_has_ended),
+        NAMES_TEST(a_lease_whose_release_has_failed_is_released_later),
+        cmocka_unit_test(a_mount_that_has_lost_the_lease_publishes_nothing_until_it_has_it_again),
         NAMES_TEST(a_refused_card_stays_whole),
         NAMES_TEST(a_card_that_is_renamed_is_published_file_by_file),
     };
