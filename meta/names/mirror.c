@@ -12,6 +12,7 @@
 #include "common/base/err.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
+#include "meta/names/mirror_flags.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -336,6 +337,8 @@ int ns_mirror_renamed(struct ns_tx *tx, const struct ns_entry *e, uint64_t ino)
     to = ns_in_inbox(tx, e->new_parent);
     if (from < 0 || to < 0)
         return from < 0 ? from : to;
+    if ((e->flags & NS_RENAME_UNPUBLISHED) != 0)
+        to = 0;
     r = from > 0 && to > 0 ? ns_mirror_find(tx, &i, &mirror) : -ENOENT;
     if (r == 0 && ns_mirror_follows(tx, &i, &mirror))
         r = mirror_follows(tx, e, &mirror, &parent);

@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
+#include "meta/names/mirror_flags.h"
 #include "meta/names/prune.h"
 #include "meta/names/trash.h"
 
@@ -111,7 +112,7 @@ static int create_check(struct ns_tx *tx, const struct ns_entry *e, const struct
     struct ns_inode old;
     int r;
 
-    if (!mode_ok(e->attr.mode) || (e->flags & ~(uint32_t)NS_CREATE_REPLACE) != 0)
+    if (!mode_ok(e->attr.mode) || (e->flags & ~(NS_CREATE_REPLACE | NS_CREATE_UNPUBLISHED)) != 0)
         return -EINVAL;
     if (e->value_len > 0 && (S_ISLNK(e->attr.mode) || !acl_is_valid(e->value, e->value_len)))
         return -EINVAL;
@@ -189,7 +190,7 @@ int ns_rule_create(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     r = create_name(tx, e, &there, &i, a);
     if (r < 0)
         return r;
-    if (ns_is_dir(&i))
+    if (ns_is_dir(&i) && (e->flags & NS_CREATE_UNPUBLISHED) == 0)
         r = create_mirror(tx, e->parent, &i, a);
     if (e->mount != 0)
         ns_writer_put(tx, i.attr.ino, e->mount);

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
+#include "meta/names/mirror_flags.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -243,6 +244,26 @@ static int publish_heal(struct ns_tx *tx, struct publish *p)
     return ns_content_exchange(tx, &p->file, &p->old);
 }
 
+static int publish_directory(struct ns_tx *tx, uint64_t ino, struct ns_answer *a)
+{
+    struct ns_inode dir;
+    uint64_t counterpart;
+    int r = ns_tx_dir(tx, ino, &dir);
+
+    if (r == 0)
+        r = ns_in_inbox(tx, ino);
+    if (r <= 0)
+        return r < 0 ? r : -EINVAL;
+    r = ns_mirror_make(tx, ino, true, &counterpart);
+    if (r == 0)
+        r = ns_mirror_keep_times(tx, counterpart, &dir);
+    if (r < 0)
+        return r;
+    a->attr = dir.attr;
+    a->attr.mirror = counterpart;
+    return ns_mirror_answer(tx, ino, a);
+}
+
 int ns_rule_publish(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     /* A replica of the first release refuses the other flags, so all replicas must. */
@@ -250,6 +271,8 @@ int ns_rule_publish(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
     struct publish p = { .e = e };
     int r;
 
+    if (e->taken == NS_TAKEN_DIRECTORY)
+        return publish_directory(tx, e->parent, a);
     if ((e->taken & (uint8_t)~known_flags) > NS_TAKEN_REFUSE)
         return -EINVAL;
     r = publish_load(tx, &p);

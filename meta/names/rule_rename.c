@@ -9,6 +9,7 @@
 
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/names/mirror_flags.h"
 #include "meta/names/trash.h"
 
 #include <sys/stat.h>
@@ -175,7 +176,7 @@ int ns_rule_rename(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     struct rename rn = { .e = e };
     int r;
 
-    if ((e->flags & ~known) != 0 || (e->flags & known) == known)
+    if ((e->flags & ~(known | NS_RENAME_UNPUBLISHED)) != 0 || (e->flags & known) == known)
         return -EINVAL;
     r = rename_load(tx, &rn);
     if (r == 0)

@@ -146,6 +146,7 @@ int inbox_settle_below(struct vsfs *fs, const struct inbox_settle *s)
         .meta = fs->meta, .with_attr = true, .visit = settle_entry, .arg = fs
     };
 
+    inbox_private_show(fs, s->ino);
     return tree_walk_run(&walk, s->ino);
 }
 

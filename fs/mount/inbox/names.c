@@ -6,6 +6,7 @@
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/model/name.h"
+#include "meta/names/mirror_flags.h"
 #include <errno.h>
 #include <sys/stat.h>
 
@@ -105,10 +106,21 @@ int inbox_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
 int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox_name at,
                    uint32_t mode, struct ns_attr *ret)
 {
-    INBOX_LEASE_SCOPE(lease);
-    const int r = inbox_twin_lease_dir(fs, at, &lease);
+    struct inbox_lease lease = { 0 };
+    const int hides = inbox_private_hides(fs, at);
+    int r = hides < 0 ? hides : inbox_twin_lease_dir(fs, at, &lease);
 
-    return r < 0 ? r : names_make(fs, who, at.dir, at.text, at.len, mode, 0, NULL, ret);
+    if (r == 0)
+        r = names_make_with(fs, who, at.dir, at.text, at.len, mode, 0, NULL,
+                            hides ? NS_CREATE_UNPUBLISHED : 0, ret);
+    inbox_lease_close(&lease);
+    if (r < 0 || !hides || inbox_is_sync_marker(at.text, at.len))
+        return r;
+    inbox_dir_seen(fs->inbox, at.dir, at.text, at.len, ret);
+    inbox_dir_active(fs->inbox, at.dir);
+    inbox_private_show(fs, ret->ino); /* It waits for its parent to be opened. */
+    ret->mirror = inbox_dir_mirror(fs->inbox, ret->ino);
+    return 0;
 }
 
 int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,

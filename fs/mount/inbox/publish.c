@@ -203,45 +203,6 @@ static void count_publishing(struct inbox *b, int change)
     b->publishing_count += change;
 }
 
-static int narrow_mode(struct vsfs *fs, const struct inbox_settle *s, uint32_t mode)
-{
-    const struct ns_entry e = {
-        .kind = NS_E_SETATTR, .ino = s->ino, .set = NS_SET_MODE, .attr = { .mode = mode }
-    };
-    char path[INBOX_PATH_MAX];
-
-    inbox_path(fs->inbox, s->at, path);
-    vs_info("inbox: %s: its folder is more private than that of the library -> it gets mode %o",
-            path, mode & ALLPERMS);
-    return vsfs_change(fs, &e, NULL);
-}
-
-/* Find the route of the file, and keep it as private as it is. 1: it waits instead. */
-static int publish_route(struct vsfs *fs, const struct inbox_settle *s, enum publish_mode mode,
-                         struct inbox_route *ret)
-{
-    uint32_t mode_in_library;
-    struct ns_attr file;
-    int r;
-
-    for (;;) { /* Each round means that an exposed directory has been opened. */
-        r = inbox_route_find(fs, source_dir(s), ret);
-        if (r < 0 || ret->exposed.ino == 0)
-            return r;
-        r = inbox_stat(fs, s->at, &file);
-        if (r < 0 || file.ino != s->ino)
-            return r < 0 ? r : -ENOENT;
-        mode_in_library = inbox_private_mode(ret, &file);
-        if (mode_in_library == file.mode)
-            return 0;
-        if (mode != PUBLISH_OR_WAIT || !inbox_private_is_busy(fs->inbox, ret))
-            return narrow_mode(fs, s, mode_in_library);
-        r = inbox_private_wait(fs, ret);
-        if (r != 0)
-            return r;
-    }
-}
-
 /* Give the file its final name in the inbox, which *name follows, and make the PUBLISH entry. */
 static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
                          const struct inbox_look *look, enum publish_mode mode, uint64_t target,
@@ -296,7 +257,7 @@ static int publish(struct vsfs *fs, const struct inbox_settle *s, const struct i
     struct inbox_name name = s->at;
     struct inbox_route route;
     bool alias = false;
-    int r = publish_route(fs, s, mode, &route);
+    int r = inbox_private_prepare(fs, s, source_dir(s), mode == PUBLISH_OR_WAIT, &route);
 
     if (r == 1) {
         inbox_unexpect(fs, s->ino);

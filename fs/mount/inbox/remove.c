@@ -98,6 +98,14 @@ static int has_trash(struct vsfs *fs, uint64_t dir)
     return 0;
 }
 
+/* Return the counterpart of this directory, or else that of the nearest one above it. */
+static uint64_t nearest_mirror(struct inbox *b, uint64_t dir)
+{
+    for (unsigned n = 0; dir != 0 && inbox_dir_mirror(b, dir) == 0 && n < INBOX_DEPTH_MAX; n++)
+        dir = inbox_dir_parent(b, dir);
+    return inbox_dir_mirror(b, dir);
+}
+
 /* Move a file of the library to the trash, or back. The journal refuses the first if the trash is
  * off, or if the name belongs to another file. */
 static int trash_change(struct vsfs *fs, enum trash_op op, const struct inbox_recent *file)
@@ -131,7 +139,7 @@ static int discard(struct vsfs *fs, uint64_t ino, struct inbox_name at, bool may
 {
     struct inbox_recent file = { .at = at, .ino = ino, .is_in_trash = true };
     char path[INBOX_PATH_MAX];
-    int r = has_trash(fs, inbox_dir_mirror(fs->inbox, at.dir));
+    int r = has_trash(fs, nearest_mirror(fs->inbox, at.dir));
 
     if (r <= 0)
         return r;

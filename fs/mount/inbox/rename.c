@@ -17,6 +17,7 @@
 #include "fs/mount/tree/names.h"
 #include "fs/mount/tree/path_limit.h"
 #include "fs/mount/write/orphan.h"
+#include "meta/names/mirror_flags.h"
 #include <linux/fs.h>
 #include <sys/stat.h>
 
@@ -175,6 +176,8 @@ static void renamed(struct vsfs *fs, const struct names_found *f, struct inbox_n
         inbox_dir_moved(fs->inbox, f->attr.ino, to);
         if (inbox_has_dir(fs->inbox, to.dir) && meta_call(fs->meta, &dir) == 0)
             inbox_dir_set_mirror(fs->inbox, f->attr.ino, dir.attr.mirror);
+        if (inbox_has_dir(fs->inbox, to.dir) && (was_held || dir.attr.mirror == 0))
+            inbox_private_show(fs, f->attr.ino);
         if (was_in_card || was_held) /* Its files have no waits of their own. */
             inbox_recover_soon(fs);
         return;
@@ -201,14 +204,20 @@ static void renamed_stored(struct vsfs *fs, const struct rename_ends *e, const s
 }
 
 /* 1: the kernel must look up the new name again, of which the library has got a twin. */
-static int rename_entry(struct vsfs *fs, const struct rename_ends *e, const struct ns_entry *entry,
+static int rename_entry(struct vsfs *fs, const struct rename_ends *e, struct ns_entry *entry,
                         struct ns_answer *ret)
 {
     const bool is_respelling = inbox_name_equal_folded(&e->from, &e->to);
     const bool names_dir = found_dir(&e->src) && e->dst.kind == NAMES_NONE && !is_respelling;
     INBOX_LEASE_SCOPE(lease);
-    const int r = names_dir ? inbox_twin_lease_dir(fs, e->to, &lease) : 0;
+    int r = found_dir(&e->src) && inbox_has_dir(fs->inbox, e->to.dir)
+                ? inbox_private_hides(fs, e->to)
+                : 0;
 
+    if (r == 1)
+        entry->flags |= NS_RENAME_UNPUBLISHED;
+    if (r >= 0 && names_dir)
+        r = inbox_twin_lease_dir(fs, e->to, &lease);
     if (r < 0)
         return r == -ESTALE ? 1 : r;
     return vsfs_change(fs, entry, ret);

@@ -201,6 +201,13 @@ int inbox_route_find(struct vsfs *fs, uint64_t dir, struct inbox_route *ret)
     }
     if (r < 0)
         return r;
+    for (size_t n = 1; route.exposed.ino != 0 && route.hidden.ino == 0 && n < count; n++) {
+        if (levels[n].counterpart.ino != 0)
+            continue;
+        route.hidden = levels[n].dir;
+        route.hidden_at = levels[n].at;
+        route.hidden_target = levels[n - 1].counterpart;
+    }
     route.target = levels[count - 1].counterpart;
     *ret = route;
     return 0;

@@ -13,6 +13,11 @@ struct inbox_route {
     struct ns_attr target;
     struct ns_attr exposed; /* the outermost exposed directory; all zero if there is none */
     bool admits_group;      /* All exposed directories admit the group exposed.gid. */
+    /* The first directory below an exposed one that the library lacks, or all zero; its name; and
+     * the library directory that would get it. */
+    struct ns_attr hidden;
+    struct inbox_name hidden_at;
+    struct ns_attr hidden_target;
 };
 /* Directories of the path that have a twin in the library take its spelling. (waits) */
 int inbox_route_find(struct vsfs *fs, uint64_t dir, struct inbox_route *ret);
@@ -23,12 +28,16 @@ int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox
                    uint32_t mode, struct ns_attr *ret);
 
 /* ---- functions of fs/mount/inbox/private.c ---- */
-/* Return the mode with which the file may be published. */
-uint32_t inbox_private_mode(const struct inbox_route *route, const struct ns_attr *file);
+/* Find the route of the file s->at through the directory `dir`, and keep the file and its
+ * directories as private as they are. 1: it waits instead, which needs `may_wait`. (waits) */
+int inbox_private_prepare(struct vsfs *fs, const struct inbox_settle *s, uint64_t dir,
+                          bool may_wait, struct inbox_route *ret);
+/* 1: a directory with this name must not appear in the library yet. (waits) */
+int inbox_private_hides(struct vsfs *fs, struct inbox_name at);
+/* Let this directory and those below it appear, as far as they are hidden no more. (waits) */
+void inbox_private_show(struct vsfs *fs, uint64_t dir);
 /* Say whether a copy program may still open the exposed directory. */
 bool inbox_private_is_busy(struct inbox *b, const struct inbox_route *route);
-/* Let its files wait. 1: they do; 0: it has been opened meanwhile. (waits) */
-int inbox_private_wait(struct vsfs *fs, const struct inbox_route *route);
 /* The attributes of this inode have changed: publish the files that waited for it. (waits) */
 void inbox_private_changed(struct vsfs *fs, uint64_t dir);
 /* Say whether files wait for this directory, or for one above it. */

@@ -5,6 +5,7 @@
  * still read from it. If the metadata is unavailable when a failed file is closed, the last handle
  * lingers until the bytes that were stored can be committed. */
 #include "common/base/err.h"
+#include "fs/mount/inode/inbox_state.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/inode/provisional.h"
 #include "fs/mount/read/held.h"
@@ -347,6 +348,8 @@ bool wfile_in_inbox(struct vsfs *fs, struct inode *i)
     if (req.ino == NS_INO_ROOT)
         return false;
     if (req.ino == 0 || req.ino == NS_INO_INBOX)
+        return true;
+    if (fs->inbox != NULL && inbox_has_dir(fs->inbox, req.ino)) /* It may have no counterpart. */
         return true;
     return meta_call(fs->meta, &req) < 0 || req.attr.mirror != 0;
 }

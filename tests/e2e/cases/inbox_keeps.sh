@@ -10,6 +10,8 @@ waits_for() { # NAME WORDS
     vs inbox ls --json --mount "$MNT" | jq -e --arg name "$1" --arg words "$2" \
         '.files[] | select(.name == $name) | .reason | contains($words)'
 }
+folders() { find "$1" -type d -printf '%P %m %TY\n' | sort; }
+equal_folders() { [ "$(folders "$1")" = "$(folders "$2")" ]; }
 # The file waits for an hour, because its container is longer.
 put_waiting() {
     head -c 90000 "$(make_video mkv small)" >"$MNT/inbox/$1"
@@ -89,15 +91,31 @@ echo secret >"$MNT/inbox/Family/acl.txt"
 await "$PATIENCE_S" waits_for Family/acl.txt "more private"
 vs inbox publish Family/acl.txt --mount "$MNT"
 refute as_nobody cat "$MNT/Family/acl.txt"
-rmdir "$MNT/inbox/Family"
+
+# Its subfolders appear only with a file, and then hide what they have.
+mkdir -p "$MNT/inbox/Family"/{Unused,Doctor/Diagnosis,Doctor/Empty} "$MNT/inbox/New"
+mv "$MNT/inbox/New" "$MNT/inbox/Family/Moved"
+echo secret | tee "$MNT/inbox/Family"/{Doctor/Diagnosis/scan.txt,Unused/wrong.txt} >/dev/null
+await "$PATIENCE_S" waits_for Family/Doctor/Diagnosis/scan.txt "more private"
+equal "folders in the library" "$(find "$MNT/Family" -mindepth 1 -type d)" ""
+vs inbox publish Family/Doctor/Diagnosis/scan.txt --mount "$MNT"
+equal "the published folder" "$(cd "$MNT/Family" && find Doctor | sort | xargs)" "Doctor Doctor/Diagnosis Doctor/Diagnosis/scan.txt Doctor/Empty"
+refute as_nobody ls "$MNT/Family/Doctor"
+rm -r "$MNT/inbox/Family"
+trash restore "$MNT/Family/Unused/wrong.txt"
+refute as_nobody ls "$MNT/Family/Unused"
 
 # cp -a and tar keep a folder private only while they fill it.
 for copy in cp tar; do
-    echo public >"$WORK/Family/$copy.txt"
+    mkdir -p "$WORK/Family/$copy"/{Empty,Full}
+    echo public | tee "$WORK/Family"/{$copy.txt,$copy/Full/a.txt} >/dev/null
+    touch -d 2001-01-01 "$WORK/Family/$copy"/{Empty,Full,.}
     if [ $copy = cp ]; then cp -a "$WORK/Family" "$MNT/inbox/"; else tar -C "$WORK" -c Family | tar -C "$MNT/inbox" -x; fi
     await "$PATIENCE_S" exists "$MNT/Family/$copy.txt"
     equal "after $copy" "$(as_nobody cat "$MNT/Family/$copy.txt")" public
-    rm "$WORK/Family/$copy.txt"
+    await "$PATIENCE_S" exists "$MNT/Family/$copy/Full/a.txt"
+    await "$PATIENCE_S" equal_folders "$WORK/Family/$copy" "$MNT/Family/$copy"
+    rm -r "$WORK/Family"/{$copy.txt,$copy}
     await "$PATIENCE_S" rmdir "$MNT/inbox/Family"
 done
 

@@ -155,7 +155,7 @@ static void create_with_replace_takes_the_name_over(void **state)
     e.flags = NS_CREATE_REPLACE;
     assert_int_equal(nsf_do(f, &e), 0);
     assert_int_equal(f->answer.replaced.ino, 0);
-    e.flags = 2;
+    e.flags = 4;
     assert_int_equal(nsf_do(f, &e), -EINVAL);
 }
 

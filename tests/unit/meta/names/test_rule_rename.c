@@ -125,7 +125,7 @@ static void what_rename_2_refuses(void **state)
     assert_int_equal(nsf_rename(f, t.a, "sub", t.b, "y", 0), -ENOTDIR);
     assert_int_equal(nsf_rename(f, t.a, "sub", ROOT, "b", 0), -ENOTEMPTY);
     assert_int_equal(nsf_rename(f, t.a, "sub", ROOT, "a", 0), -ENOTEMPTY); /* its own parent */
-    assert_int_equal(nsf_rename(f, t.a, "x", t.b, "z", 4), -EINVAL);
+    assert_int_equal(nsf_rename(f, t.a, "x", t.b, "z", 8), -EINVAL);
     assert_int_equal(nsf_rename(f, t.a, "x", t.b, "y", 3), -EINVAL);
 }
 

@@ -37,6 +37,32 @@ static uint32_t published_mode(struct names_rig *r, uint64_t dir)
     return attr.mode & 07777;
 }
 
+/* 0: the directory has no counterpart. */
+static uint32_t library_mode(struct names_rig *r, uint64_t dir)
+{
+    struct meta_req q = { .op = META_GETATTR, .ino = inbox_dir_mirror(r->fs->inbox, dir) };
+
+    return meta_call(r->fs->meta, &q) == 0 ? q.attr.mode & 07777 : 0;
+}
+
+static void an_empty_subdirectory_appears_when_it_is_private_no_more(void **state)
+{
+    struct names_rig *r = *state;
+    const uint64_t dir = dirs(r, "copy", 0755, 0700);
+    const uint64_t stays = names_rig_mkdir(r, dir, "stays"),
+                   moves = names_rig_mkdir(r, dir, "moves");
+
+    for (unsigned n = 0; n < 3; n++) { /* The copy goes on. */
+        names_rig_advance(r, INBOX_PRIVATE_WAIT_S * 2 / 3);
+        inbox_dir_active(r->fs->inbox, dir);
+    }
+    assert_int_equal(names_rig_kind(r, names_rig_ino(r, ROOT, "copy"), "stays"), NAMES_NONE);
+    assert_int_equal(names_rig_rename(r, dir, "moves", INBOX, "moved", 0), 0);
+    assert_int_equal(library_mode(r, moves), 0755);
+    set_mode(r, dir, 0755);
+    assert_int_equal(library_mode(r, stays), 0755);
+}
+
 static void a_file_loses_the_permissions_that_its_directory_withheld(void **state)
 {
     struct names_rig *r = *state;
@@ -50,7 +76,8 @@ static void a_file_loses_the_permissions_that_its_directory_withheld(void **stat
     }
     names_rig_advance(r, INBOX_PRIVATE_WAIT_S + 1);
     assert_int_equal(published_mode(r, own), 0600);
-    assert_int_equal(published_mode(r, below), 0600);
+    assert_int_equal(library_mode(r, below), 0700);
+    assert_int_equal(published_mode(r, below), 0644);
     assert_int_equal(published_mode(r, group), 0640);
 }
 
@@ -91,7 +118,8 @@ static void a_card_in_a_private_directory_stays_private(void **state)
     names_rig_advance(r, INBOX_PRIVATE_WAIT_S / 2);
     assert_int_equal(published_mode(r, card), 0);
     names_rig_advance(r, INBOX_PRIVATE_WAIT_S);
-    assert_int_equal(published_mode(r, card), 0600);
+    assert_int_equal(library_mode(r, card), 0700);
+    assert_int_equal(published_mode(r, card), 0644);
 }
 
 int main(void)
@@ -100,6 +128,7 @@ int main(void)
         NAMES_TEST(a_file_loses_the_permissions_that_its_directory_withheld),
         NAMES_TEST(a_file_keeps_its_mode_in_a_directory_that_is_as_private),
         NAMES_TEST(a_directory_that_is_opened_publishes_its_files_as_they_are),
+        NAMES_TEST(an_empty_subdirectory_appears_when_it_is_private_no_more),
         NAMES_TEST(a_card_in_a_private_directory_stays_private),
     };
 
