@@ -92,6 +92,53 @@ void replacement_decide(const struct permissions *file, const struct permissions
     VS_ASSERT((ret->mode & ~file->mode) == 0 && (ret->mode & ~replaced->mode) == 0);
 }
 
+static void append_entry(struct permissions *p, uint16_t tag, uint16_t allows, uint32_t id)
+{
+    const struct posix_acl_xattr_entry e = { htole16(tag), htole16(allows), htole32(id) };
+
+    VS_ASSERT(p->acl_bytes + sizeof(e) <= sizeof(p->acl));
+    memcpy(p->acl + p->acl_bytes, &e, sizeof(e));
+    p->acl_bytes += sizeof(e);
+}
+
+/* Return what every user may do who has no entry of their own. */
+static uint16_t allowed_in_any_group(const struct permissions *p)
+{
+    uint16_t allows = p->mode & S_IRWXO;
+    struct posix_acl_xattr_entry e;
+
+    for (size_t at = sizeof(struct posix_acl_xattr_header); at < p->acl_bytes; at += sizeof(e)) {
+        memcpy(&e, p->acl + at, sizeof(e));
+        if ((le16toh(e.e_tag) & (ACL_GROUP_OBJ | ACL_GROUP)) != 0)
+            allows &= le16toh(e.e_perm);
+    }
+    return allows;
+}
+
+/* Express `p` for an inode of any other group, by an entry that names the group of `p`. False: the
+ * ACL would be too long. */
+static bool name_owning_group(const struct permissions *p, struct permissions *ret)
+{
+    struct posix_acl_xattr_entry e;
+
+    if (p->acl_bytes + 2 * sizeof(e) > sizeof(p->acl))
+        return false;
+    *ret = *p;
+    ret->acl_bytes = sizeof(struct posix_acl_xattr_header);
+    for (size_t at = ret->acl_bytes; at < p->acl_bytes; at += sizeof(e)) {
+        memcpy(&e, p->acl + at, sizeof(e));
+        if (le16toh(e.e_tag) != ACL_GROUP_OBJ) {
+            append_entry(ret, le16toh(e.e_tag), le16toh(e.e_perm), le32toh(e.e_id));
+            continue;
+        }
+        append_entry(ret, ACL_GROUP_OBJ, allowed_in_any_group(p), (uint32_t)ACL_UNDEFINED_ID);
+        append_entry(ret, ACL_GROUP, le16toh(e.e_perm), p->gid);
+        if (!acl_is_extended(p->acl_bytes))
+            append_entry(ret, ACL_MASK, le16toh(e.e_perm), (uint32_t)ACL_UNDEFINED_ID);
+    }
+    return true;
+}
+
 /* ---- files ---- */
 
 static int permissions_read(int fd, struct permissions *ret)
@@ -142,13 +189,15 @@ int replacement_prepare(int fd, int replaced)
 
 int replacement_admit_like(int fd, int folder)
 {
-    struct permissions wanted;
+    struct permissions wanted, named;
     const int r = permissions_read(folder, &wanted);
 
     if (r < 0)
         return r;
-    if (fchown(fd, (uid_t)-1, wanted.gid) < 0)
-        return errno == EPERM ? 0 : -errno;
     set_mode(&wanted, wanted.mode | S_IRWXU);
-    return write_acl(fd, &wanted);
+    if (fchown(fd, (uid_t)-1, wanted.gid) == 0)
+        return write_acl(fd, &wanted);
+    if (errno != EPERM)
+        return -errno;
+    return name_owning_group(&wanted, &named) ? write_acl(fd, &named) : 0;
 }

@@ -31,7 +31,7 @@ void replacement_decide(const struct permissions *file, const struct permissions
  * O_PATH. -EPERM: they must change, and the caller does not own the file. */
 int replacement_prepare(int fd, int replaced);
 /* Give the caller's open directory `fd`, which admits nobody else, the group and ACL of `folder`.
- * It stays as it is if the caller is not in that group. */
+ * If the caller is not in that group, the ACL names it instead. */
 int replacement_admit_like(int fd, int folder);
 
 #endif

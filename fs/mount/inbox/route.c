@@ -8,7 +8,9 @@
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/tree/file_acl.h"
 #include "meta/model/name.h"
+#include <endian.h>
 #include <errno.h>
+#include <linux/posix_acl.h>
 #include <linux/posix_acl_xattr.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -133,6 +135,70 @@ static int dir_is_private(struct vsfs *fs, const struct ns_attr *dir)
     return r;
 }
 
+/* A user or group that a directory names, by its group or its ACL. */
+struct grant {
+    uint32_t id;
+    bool is_user, admits;
+};
+
+/* Return the grant with this number; false if there are no more. */
+static bool grant_get(const struct ns_attr *dir, const struct vs_buf *acl, size_t n,
+                      struct grant *ret)
+{
+    const size_t at = ACL_HEAD_BYTES + (n + 1) * ACL_ENTRY_BYTES; /* The owner is first. */
+    struct posix_acl_xattr_entry e;
+    uint16_t tag;
+
+    *ret = (struct grant){ .id = dir->gid, .admits = (dir->mode & S_IXGRP) != 0 };
+    if (at + ACL_ENTRY_BYTES > acl->len)
+        return acl->len == 0 && n == 0;
+    memcpy(&e, acl->data + at, sizeof(e));
+    tag = le16toh(e.e_tag);
+    if (tag != ACL_GROUP_OBJ)
+        ret->id = le32toh(e.e_id);
+    ret->is_user = tag == ACL_USER;
+    ret->admits &= (le16toh(e.e_perm) & ACL_EXECUTE) != 0;
+    return tag < ACL_MASK;
+}
+
+static bool has_grant(const struct ns_attr *dir, const struct vs_buf *acl, struct grant wanted)
+{
+    struct grant g;
+
+    for (size_t n = 0; grant_get(dir, acl, n, &g); n++) {
+        if (g.id == wanted.id && g.is_user == wanted.is_user && g.admits == wanted.admits)
+            return true;
+    }
+    return false;
+}
+
+/* 1: neither admits others, and the ACL of `dir` names all whom `library` admits. */
+static int dir_names_all_of(struct vsfs *fs, const struct ns_attr *dir,
+                            const struct ns_attr *library)
+{
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf own = { 0 }, other = { 0 };
+    struct grant g;
+    int r;
+
+    if ((dir->flags & NS_F_ACL) == 0 || ((dir->mode | library->mode) & S_IXOTH) != 0)
+        return 0;
+    r = file_acl_load(fs, dir, NS_F_ACL, &own);
+    if (r == 0)
+        r = file_acl_load(fs, library, NS_F_ACL, &other);
+    if (r < 0)
+        return r;
+    for (size_t n = 0; grant_get(library, &other, n, &g); n++) {
+        if (g.admits && !has_grant(dir, &own, g))
+            return 0;
+    }
+    /* The entry of a user keeps them out even if one of their groups is admitted. */
+    for (size_t n = 0; grant_get(dir, &own, n, &g); n++) {
+        if (g.is_user && !g.admits && !has_grant(library, &other, g))
+            return 0;
+    }
+    return 1;
+}
+
 /* 1: the library's directory admits nobody but its owner and those whom `dir` admits. */
 static int dir_is_covered_by(struct vsfs *fs, const struct ns_attr *dir,
                              const struct ns_attr *library)
@@ -145,6 +211,9 @@ static int dir_is_covered_by(struct vsfs *fs, const struct ns_attr *dir,
 
     if ((library->mode & MAY_ENTER) == 0)
         return 1;
+    r = dir_names_all_of(fs, dir, library);
+    if (r != 0)
+        return r;
     if ((library->mode & ~dir->mode & MAY_ENTER) != 0 || !has_its_group)
         return 0;
     if (is_its_copy) /* It may have inherited a default ACL, like any new directory there. */

@@ -105,6 +105,19 @@ rm -r "$MNT/inbox/Family"
 trash restore "$MNT/Family/Unused/wrong.txt"
 refute as_nobody ls "$MNT/Family/Unused"
 
+# An ACL that names the group of the library's folder is as private, unless it keeps a member out.
+install -d -m 750 -g $NOBODY "$MNT/Team"
+mkdir -m 700 "$MNT/inbox/Team"
+setfacl -m g:$NOBODY:rx "$MNT/inbox/Team"
+echo team >"$MNT/inbox/Team/a.txt"
+published "$MNT/Team/a.txt"
+equal "the group reads it" "$(as_nobody cat "$MNT/Team/a.txt")" team
+setfacl -m u:$NOBODY:- "$MNT/inbox/Team"
+echo team >"$MNT/inbox/Team/b.txt"
+await "$PATIENCE_S" waits_for Team/b.txt "more private"
+setfacl -b -m g:1:rx "$MNT/inbox/Team"
+waits_for Team/b.txt "more private"
+
 # cp -a and tar keep a folder private only while they fill it.
 for copy in cp tar; do
     mkdir -p "$WORK/Family/$copy"/{Empty,Full}

@@ -105,6 +105,17 @@ equal "an upload that an ACL allows" "$(get "/upload?path=Acl/new.txt" -d text |
 as man test -w "$MNT/Acl/new.txt" || fail "the upload lacks the default ACL: $(getfacl -p "$MNT/Acl/new.txt")"
 rm -r "$MNT/Acl"
 
+# The uploader is not in the group of these private folders: one is theirs, and an ACL admits them to the other.
+install -d -m 2750 -o games -g man "$MNT/Own"
+install -d -m 2770 -o root -g man "$MNT/Granted"
+setfacl -m u:games:rwx "$MNT/Granted"
+for folder in Own Granted; do
+    equal "an upload to $folder" "$(get "/upload?path=$folder/Sub/a.txt" -d text | jq -r .path)" $folder/Sub/a.txt
+    equal "its group reads it" "$(as man cat "$MNT/$folder/Sub/a.txt")" text
+    refute setpriv --reuid "$NOBODY" --regid games --clear-groups ls "$MNT/inbox/$folder"
+    rm -r "${MNT:?}/$folder"
+done
+
 # ---- a web user who is tied to a Unix user ---------------------------------------------------------
 
 users=$WORK/users who=root
