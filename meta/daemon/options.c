@@ -40,8 +40,11 @@ static const struct conf_option options[] = {
     { "--tls DIR", conf_text, AT(tls),
       "Use mutual TLS with the certificates in DIR (see vstackfs cluster). This allows addresses "
       "other than loopback." },
+    { "--trust-local-users", conf_switch, AT(trust_local_users),
+      "Serve plain HTTP on loopback. Every local user can then read, change and delete "
+      "everything." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),
-      "Allow addresses other than loopback, without encryption or authentication." },
+      "The same, and allow addresses other than loopback." },
     { "--connections N", conf_number, AT(connections_max), "Limit on open connections.", "12000",
       16, HTTP_CONNECTIONS_MAX },
     { "--timeout SECONDS", conf_number, AT(timeout_s),
@@ -56,7 +59,7 @@ const struct conf_command meta_command = {
     "Stores a cluster's names, attributes and chunk placements, and serves them over HTTP. When it "
     "accepts requests, it prints \"vstack-meta N ready on HOST:PORT\" to standard output.\n"
     "SIGTERM finishes the requests in flight and stops the replica. SIGHUP reopens the log file.",
-    "vstack-meta --id 1 --listen 127.0.0.1:7101 --data /srv/vstack/meta",
+    "vstack-meta --id 1 --listen 127.0.0.1:7101 --data meta --trust-local-users",
     .notes = "Files:\n/etc/vstack/meta-N.conf\tSettings of the unit vstack-meta@N.",
     .options = options, .is_strict = true,
 };
@@ -145,10 +148,22 @@ static int peers_parse(struct meta_options *o, char *why)
     return -EINVAL;
 }
 
+static int access_check(const struct meta_options *o, char *why)
+{
+    if (o->tls != NULL && o->trust_local_users)
+        return vs_explain(-EINVAL, why, "--tls and --trust-local-users exclude each other");
+    if (o->tls == NULL && !o->trust_local_users && !o->insecure_lan)
+        return vs_explain(-EINVAL, why,
+                          "without certificates every local user could read, change and delete "
+                          "everything; give --tls DIR (see vstackfs help cluster), or accept that "
+                          "with --trust-local-users");
+    return 0;
+}
+
 int meta_options_parse(struct meta_options *o, int argc, char **argv, char why[VS_WHY_BYTES])
 {
     *o = (struct meta_options){ .cluster = "", .peers = "" };
     if (vs_conf_parse(&meta_command, o, argc, argv, why) < 0)
         return -EINVAL;
-    return peers_parse(o, why);
+    return peers_parse(o, why) < 0 ? -EINVAL : access_check(o, why);
 }

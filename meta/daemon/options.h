@@ -25,7 +25,7 @@ struct meta_options {
     uint64_t replace;
     uint64_t connections_max, timeout_s, drain_s, session_idle_s, repair_after_s;
     bool join; /* this is one of two replicas that enlarge the cluster */
-    bool existing, is_new, insecure_lan;
+    bool existing, is_new, trust_local_users, insecure_lan;
 };
 
 /* Parse `argv`, which does not have the program's name. -EINVAL: `why` is a sentence. */

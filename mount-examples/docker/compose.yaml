@@ -5,56 +5,71 @@ x-vstack: &vstack
   image: vstack
   restart: unless-stopped
   stop_grace_period: 30s
+  depends_on: {certificates: {condition: service_completed_successfully}}
 
 services:
+  # The host's users can reach the addresses of containers, so the daemons accept only these certificates.
+  certificates:
+    <<: *vstack
+    restart: "no"
+    depends_on: []
+    volumes: ["tls:/tls"]
+    command:
+      - sh
+      - -ec
+      - >-
+        test -e $$0/ca.crt || vstackfs cluster init $$0;
+        for name in meta/1 meta/2 meta/3 node/n1 node/n2 node/n3 node/n4 node/n5 client/mount;
+        do vstackfs cluster member $$0 $$name; done
+      - /tls/ca
   meta1:
     <<: *vstack
-    volumes: ["meta1:/data"]
+    volumes: ["meta1:/data", "tls:/tls"]
     command: >-
       vstack-meta --id 1 --listen meta1:7101 --data /data --cluster 01932c07000070008000000000000001
-      --peers 1=http://meta1:7101,2=http://meta2:7101,3=http://meta3:7101 --insecure-lan ${FIRST:-}
+      --peers 1=https://meta1:7101,2=https://meta2:7101,3=https://meta3:7101 --tls /tls/ca/meta-1 ${FIRST:-}
   meta2:
     <<: *vstack
-    volumes: ["meta2:/data"]
+    volumes: ["meta2:/data", "tls:/tls"]
     command: >-
       vstack-meta --id 2 --listen meta2:7101 --data /data --cluster 01932c07000070008000000000000001
-      --peers 1=http://meta1:7101,2=http://meta2:7101,3=http://meta3:7101 --insecure-lan ${FIRST:-}
+      --peers 1=https://meta1:7101,2=https://meta2:7101,3=https://meta3:7101 --tls /tls/ca/meta-2 ${FIRST:-}
   meta3:
     <<: *vstack
-    volumes: ["meta3:/data"]
+    volumes: ["meta3:/data", "tls:/tls"]
     command: >-
       vstack-meta --id 3 --listen meta3:7101 --data /data --cluster 01932c07000070008000000000000001
-      --peers 1=http://meta1:7101,2=http://meta2:7101,3=http://meta3:7101 --insecure-lan ${FIRST:-}
+      --peers 1=https://meta1:7101,2=https://meta2:7101,3=https://meta3:7101 --tls /tls/ca/meta-3 ${FIRST:-}
   n1:
     <<: *vstack
-    volumes: ["n1:/data"]
+    volumes: ["n1:/data", "tls:/tls"]
     command: >-
       vstack-node --id n1 --listen n1:7001 --data /data --cluster 01932c07000070008000000000000001
-      --metas http://meta1:7101,http://meta2:7101,http://meta3:7101 --insecure-lan
+      --metas https://meta1:7101,https://meta2:7101,https://meta3:7101 --tls /tls/ca/node-n1
   n2:
     <<: *vstack
-    volumes: ["n2:/data"]
+    volumes: ["n2:/data", "tls:/tls"]
     command: >-
       vstack-node --id n2 --listen n2:7001 --data /data --cluster 01932c07000070008000000000000001
-      --metas http://meta1:7101,http://meta2:7101,http://meta3:7101 --insecure-lan
+      --metas https://meta1:7101,https://meta2:7101,https://meta3:7101 --tls /tls/ca/node-n2
   n3:
     <<: *vstack
-    volumes: ["n3:/data"]
+    volumes: ["n3:/data", "tls:/tls"]
     command: >-
       vstack-node --id n3 --listen n3:7001 --data /data --cluster 01932c07000070008000000000000001
-      --metas http://meta1:7101,http://meta2:7101,http://meta3:7101 --insecure-lan
+      --metas https://meta1:7101,https://meta2:7101,https://meta3:7101 --tls /tls/ca/node-n3
   n4:
     <<: *vstack
-    volumes: ["n4:/data"]
+    volumes: ["n4:/data", "tls:/tls"]
     command: >-
       vstack-node --id n4 --listen n4:7001 --data /data --cluster 01932c07000070008000000000000001
-      --metas http://meta1:7101,http://meta2:7101,http://meta3:7101 --insecure-lan
+      --metas https://meta1:7101,https://meta2:7101,https://meta3:7101 --tls /tls/ca/node-n4
   n5:
     <<: *vstack
-    volumes: ["n5:/data"]
+    volumes: ["n5:/data", "tls:/tls"]
     command: >-
       vstack-node --id n5 --listen n5:7001 --data /data --cluster 01932c07000070008000000000000001
-      --metas http://meta1:7101,http://meta2:7101,http://meta3:7101 --insecure-lan
+      --metas https://meta1:7101,https://meta2:7101,https://meta3:7101 --tls /tls/ca/node-n5
   mount:
     <<: *vstack
     depends_on: [meta1, meta2, meta3, n1, n2, n3, n4, n5]
@@ -68,6 +83,7 @@ services:
     security_opt: ["apparmor:unconfined"]
     volumes:
       - mount:/data
+      - tls:/tls
       - ./cluster.json:/etc/vstack/cluster.json:ro
       # The parent of the mount point: Docker cannot bind the dead mount that a killed container leaves.
       - type: bind
@@ -76,6 +92,7 @@ services:
         bind: {propagation: rshared}
 
 volumes:
+  tls:
   meta1:
   meta2:
   meta3:

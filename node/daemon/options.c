@@ -46,8 +46,11 @@ static const struct conf_option options[] = {
     { "--tls DIR", conf_text, AT(tls),
       "Use mutual TLS with the certificates in DIR (see vstackfs cluster). This allows addresses "
       "other than loopback." },
+    { "--trust-local-users", conf_switch, AT(trust_local_users),
+      "Serve plain HTTP on loopback. Every local user can then read, change and delete "
+      "everything." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),
-      "Allow addresses other than loopback, without encryption or authentication." },
+      "The same, and allow addresses other than loopback." },
     { "--connections N", conf_number, AT(connections_max), "Limit on open connections.", "12000",
       16, HTTP_CONNECTIONS_MAX },
     { "--timeout SECONDS", conf_number, AT(timeout_s),
@@ -66,7 +69,7 @@ const struct conf_command node_command = {
     "requests, it prints \"vstack-node NAME ready on HOST:PORT\" to standard output.\n"
     "SIGTERM finishes the requests in flight and stops the node. SIGHUP reopens the log file. A "
     "SIZE is in bytes, or has the suffix K, M, G or T.",
-    "vstack-node --id n1 --listen 127.0.0.1:7201 --data /srv/disk1/vstack",
+    "vstack-node --id n1 --listen 127.0.0.1:7201 --data n1 --trust-local-users",
     .notes = "Files:\n/etc/vstack/node-NAME.conf\tSettings of the unit vstack-node@NAME.",
     .options = options, .is_strict = true,
 };
@@ -112,6 +115,18 @@ static int metas_check(struct node_options *o, char *why)
     return 0;
 }
 
+static int access_check(const struct node_options *o, char *why)
+{
+    if (o->tls != NULL && o->trust_local_users)
+        return vs_explain(-EINVAL, why, "--tls and --trust-local-users exclude each other");
+    if (o->tls == NULL && !o->trust_local_users && !o->insecure_lan)
+        return vs_explain(-EINVAL, why,
+                          "without certificates every local user could read, change and delete "
+                          "everything; give --tls DIR (see vstackfs help cluster), or accept that "
+                          "with --trust-local-users");
+    return 0;
+}
+
 int node_options_parse(struct node_options *o, int argc, char **argv, char why[VS_WHY_BYTES])
 {
     *o = (struct node_options){ .domain = "", .cluster = "", .metas = "", .url = "" };
@@ -131,5 +146,5 @@ int node_options_parse(struct node_options *o, int argc, char **argv, char why[V
             o->domain);
         return -EINVAL;
     }
-    return metas_check(o, why);
+    return metas_check(o, why) < 0 ? -EINVAL : access_check(o, why);
 }

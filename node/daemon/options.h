@@ -22,7 +22,7 @@ struct node_options {
     uint64_t body_memory_bytes;
     struct scrub_schedule scrub;
     const char *tls; /* folder of its certificates; NULL: plain HTTP */
-    bool insecure_lan, existing, allow_faults;
+    bool trust_local_users, insecure_lan, existing, allow_faults;
     unsigned metas_count; /* number of replicas that --metas names */
     char meta_urls[NODE_METAS_MAX][NODE_METAS_URL_BYTES];
 };

@@ -28,7 +28,7 @@ hm_url() {
 }
 
 hm_start() { # NAME KIND ID FLAG...
-    local tls=()
+    local tls=(--trust-local-users)
     if [ -n "$CA" ]; then
         [ -d "$CA/$2-$3" ] || vs cluster member "$CA" "$2/$3" >>"$LOG/certificates"
         tls=(--tls "$CA/$2-$3")

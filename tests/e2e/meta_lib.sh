@@ -17,13 +17,13 @@ META_DATA=$CASE_DIR/meta
 
 meta_start() {
     daemon_start "vstack-meta 1" \
-        "$VSTACK_META" --id 1 --listen "127.0.0.1:${DAEMON_PORT:-0}" --data "$META_DATA" "$@"
+        "$VSTACK_META" --trust-local-users --id 1 --listen "127.0.0.1:${DAEMON_PORT:-0}" --data "$META_DATA" "$@"
 }
 
 meta_refused() {
     local pattern=$1
     shift
-    daemon_refused "$pattern" "$VSTACK_META" "$@"
+    daemon_refused "$pattern" "$VSTACK_META" --trust-local-users "$@"
 }
 
 meta_get() {

@@ -19,13 +19,14 @@ export PYTHONPATH=$ROOT/tests/e2e # for timing.py
 node_start() {
     has_word --timeout "$@" || set -- --timeout "$PATIENCE_S" "$@"
     has_word --drain "$@" || set -- --drain "$PATIENCE_S" "$@"
+    has_word --tls "$@" || set -- --trust-local-users "$@"
     daemon_start "vstack-node n1" "$VSTACK_NODE" --id n1 --listen 127.0.0.1:0 --data "$NODE_DATA" "$@"
 }
 
 node_refused() {
     local pattern=$1
     shift
-    daemon_refused "$pattern" "$VSTACK_NODE" "$@"
+    daemon_refused "$pattern" "$VSTACK_NODE" --trust-local-users "$@"
 }
 
 # node_key N: the name of fragment N.

@@ -96,7 +96,8 @@ def other_machine(b):
         cluster = json.load(file)
     os.mkdir(f"{WORK}/far")
     far = subprocess.Popen([os.environ["VSTACK_NODE"], "--id", "far", "--listen", "127.0.0.2:0", "--data",
-                            f"{WORK}/far", "--cluster", cluster["cluster"], "--metas", cluster["metas"][0]["url"]])
+                            f"{WORK}/far", "--cluster", cluster["cluster"], "--metas", cluster["metas"][0]["url"],
+                            "--trust-local-users"])
     try:
         shows(b, "#disks", "127.0.0.2")
         press(b, 'header [data-action="add"]')

@@ -88,9 +88,10 @@ int node_proc_start_program(struct node_proc *p, const char *program, const char
                             const char *data, uint16_t port, const char *const args[])
 {
     char path[4096], listen_on[64];
-    const char *argv[8 + NODE_PROC_ARGS_MAX] = { program,   "--id",   id,  "--listen",
+    const char *argv[9 + NODE_PROC_ARGS_MAX] = { program,   "--id",   id,  "--listen",
                                                  listen_on, "--data", data };
     unsigned argc = 7;
+    bool has_tls = false;
     int out[2];
 
     *p = (struct node_proc){ 0 };
@@ -99,7 +100,10 @@ int node_proc_start_program(struct node_proc *p, const char *program, const char
     for (unsigned i = 0; args != NULL && args[i] != NULL; i++) {
         VS_ASSERT(i < NODE_PROC_ARGS_MAX);
         argv[argc++] = args[i];
+        has_tls |= strcmp(args[i], "--tls") == 0;
     }
+    if (!has_tls && strncmp(program, "vstack-", strlen("vstack-")) == 0)
+        argv[argc] = "--trust-local-users";
     VS_ASSERT(pipe2(out, O_CLOEXEC) == 0);
     p->pid = fork();
     VS_ASSERT(p->pid >= 0);

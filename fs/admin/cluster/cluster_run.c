@@ -258,15 +258,17 @@ static int start_member(const struct cluster_run *c, struct cluster_proc *p,
     unsigned argc = 1;
     int r;
 
-    if (c->file.tls[0] == '\0')
+    while (argv[argc] != NULL)
+        argc++;
+    if (c->file.tls[0] == '\0') {
+        argv[argc] = "--trust-local-users";
         return cluster_proc_start(p, argv, why);
+    }
     snprintf(name, sizeof(name), "%s/%s", strcmp(p->program, META_PROGRAM) == 0 ? "meta" : "node",
              p->member->id);
     r = cluster_tls_member(c, name, folder, why);
     if (r < 0)
         return r;
-    while (argv[argc] != NULL)
-        argc++;
     argv[argc] = "--tls";
     argv[argc + 1] = folder;
     return cluster_proc_start(p, argv, why);

@@ -50,7 +50,8 @@ static int explain_start(void *host, const struct node_change *c, const struct n
         "machine with the disk, run: vstack-node --id %s --listen HOST:PORT --data "
         "%.200s --cluster %s --metas %s%s%s%s%s%s",
         node->name, c->place, cluster, metas, c->domain != NULL ? " --domain " : "",
-        c->domain != NULL ? c->domain : "", file->tls[0] != '\0' ? " --tls DIR" : "",
+        c->domain != NULL ? c->domain : "",
+        file->tls[0] != '\0' ? " --tls DIR" : " --trust-local-users",
         old != NULL ? "; then run: vstackfs node remove " : "", old != NULL ? old->name : "");
 }
 

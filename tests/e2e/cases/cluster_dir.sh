@@ -10,7 +10,7 @@ echo "my letter" >"$theirs/letter.txt"
 before=$(find "$theirs" | sort)
 vs_refused "$theirs holds other files .* choose a new or an empty directory" up --dir "$theirs" "$MNT"
 vs_refused 'no cluster was started in this --dir' down --dir "$theirs"
-for refused in "$VSTACK_NODE --id n1" "$VSTACK_META --id 1"; do
+for refused in "$VSTACK_NODE --trust-local-users --id n1" "$VSTACK_META --trust-local-users --id 1"; do
     # shellcheck disable=SC2086 # a command and its arguments
     ! timeout "$PATIENCE_S" $refused --listen 127.0.0.1:0 --data "$theirs" 2>"$WORK/said" || fail "$refused took it"
     grep -q 'is not empty.*give an empty directory' "$WORK/said" || fail "$refused: $(cat "$WORK/said")"

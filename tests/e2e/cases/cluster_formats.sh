@@ -26,7 +26,7 @@ for program in vstackfs vstack-meta vstack-node; do
 done
 
 echo "== a setting that forbids the upgrade stops the replica before it changes anything"
-refute timeout "$PATIENCE_S" env VSTACK_MAX_FORMAT=11 "$VSTACK_META" --id 1 --data "$WORK/never" --listen 127.0.0.1:0
+refute timeout "$PATIENCE_S" env VSTACK_MAX_FORMAT=11 "$VSTACK_META" --trust-local-users --id 1 --data "$WORK/never" --listen 127.0.0.1:0
 tail -n 1 "$CASE_DIR/said" | finds 'remove the variable'
 absent "$WORK/never"
 

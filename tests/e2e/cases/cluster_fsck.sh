@@ -52,7 +52,7 @@ cl_kill9 n2
 await "$PATIENCE_S" node_is n2 down
 "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n2" $((4 * MIB)) >"$CASE_DIR/damage.log"
 # Without its own scrub, which could have the damage repaired before fsck sees it.
-"$VSTACK_NODE" --id n2 --listen "$(url_of n2 | sed 's|http://||')" --data "$DATA/nodes/n2" --scrub-rate 0 \
+"$VSTACK_NODE" --trust-local-users --id n2 --listen "$(url_of n2 | sed 's|http://||')" --data "$DATA/nodes/n2" --scrub-rate 0 \
     --cluster "$(jq -r .cluster "$DATA/cluster.json")" --metas "$(jq -r '[.metas[].url] | join(",")' "$DATA/cluster.json")" \
     >"$CASE_DIR/n2.log" 2>&1 </dev/null &
 await "$PATIENCE_S" cl_states_are "up up up up up"

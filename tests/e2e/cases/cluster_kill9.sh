@@ -22,7 +22,7 @@ cp -a "$DATA/nodes/n1" "$CASE_DIR/foreign"
 rm -rf "$DATA/nodes/n1"
 cluster=$(jq -r .cluster "$DATA/cluster.json")
 cl_up --degraded
-"$VSTACK_NODE" --id n1 --listen "$(jq -r '.nodes[0].url | ltrimstr("http://")' "$DATA/cluster.json")" \
+"$VSTACK_NODE" --trust-local-users --id n1 --listen "$(jq -r '.nodes[0].url | ltrimstr("http://")' "$DATA/cluster.json")" \
     --data "$DATA/nodes/n1" --cluster "$cluster" >"$CASE_DIR/n1.out" 2>&1 &
 other_store_is_said() {
     vs_status '.nodes[0] | select(.state == "down") | .why' | finds 'another uuid'

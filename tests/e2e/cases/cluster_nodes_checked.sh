@@ -22,7 +22,7 @@ cp "$WORK/video" "$MNT/video"
 cp "$FILE" "$WORK/before.json"
 hm_kill9 n5
 eventually_equal "nodes" "n1 up n2 up n3 up n4 up n5 down" states
-refused "vstack-node --id n6 .*--data $WORK/new --cluster $CLUSTER --metas $METAS; then run: vstackfs node remove n5" replace n5 "$WORK/new"
+refused "vstack-node --id n6 .*--data $WORK/new --cluster $CLUSTER --metas $METAS --trust-local-users; then run: vstackfs node remove n5" replace n5 "$WORK/new"
 refused "nothing was changed.*vstack-node --id n6" add "$WORK/new"
 refused 'n1 is in use' remove n1
 eventually_equal "nodes" "n1 up n2 up n3 up n4 up n5 down" states

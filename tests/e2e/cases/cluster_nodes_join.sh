@@ -14,7 +14,7 @@ at_exit() {
 
 # join: node n8, started by hand on any port.
 join() {
-    "$VSTACK_NODE" --id n8 --listen 127.0.0.1:0 --data "$CASE_DIR/n8" --cluster "$CLUSTER" --metas "$META_URL" \
+    "$VSTACK_NODE" --trust-local-users --id n8 --listen 127.0.0.1:0 --data "$CASE_DIR/n8" --cluster "$CLUSTER" --metas "$META_URL" \
         >"$CASE_DIR/n8.out" 2>>"$CASE_DIR/n8.err" </dev/null &
     JOINED=$!
 }

@@ -23,7 +23,7 @@ page() { # SERVICE: as a browser asks for it, through the port that Docker opens
 compose_up() { # FILE
     sed -i "s|/srv/vstack/videos|$MNT|; s|source: /disks|source: $CASE_DIR/volumes|; s|- /var/lib/vstack:|- $CASE_DIR/volumes/data:|" "$WORK/$1"
     sed -i "s|source: /srv/vstack|source: $WORK|" "$WORK/$1"
-    FIRST=--new docker-compose -f "$WORK/$1" config >"$WORK/config" 2>"$WORK/said" ||
+    FIRST=${FIRST---new} docker-compose -f "$WORK/$1" config >"$WORK/config" 2>"$WORK/said" ||
         fail "docker-compose config: $(cat "$WORK/said")"
     PATH=$BUILD:$PATH "$ROOT/tests/e2e/compose.py" "$CASE_DIR/volumes" <"$WORK/config" >"$WORK/pids"
     mapfile -t services <"$WORK/pids"
@@ -49,6 +49,7 @@ same "$WORK/film.bin" "$MNT/film.bin"
 kill "${services[@]}"
 await "$PATIENCE_S" process_gone "${services[@]}"
 
+sed -i "s|/tls/|$CASE_DIR/volumes&|" "$WORK/cluster.json"
 compose_up compose.yaml
 equal "services" "${#services[@]}" 9
 await "$PATIENCE_S" page mount
@@ -60,3 +61,19 @@ same "$WORK/film.bin" "$MNT/film.bin"
 await "$PATIENCE_S" is_complete
 has_usual_scheme() { [ "$(vattr "$MNT/film.bin" stored_as)" = rs:3+2 ]; }
 await "$PATIENCE_S" has_usual_scheme # An upload leaves out a node whose first heartbeat is late.
+
+# Without a certificate no daemon responds.
+for address in meta1:7101 n1:7001; do
+    refute curl -sSf -m "$PATIENCE_S" "http://$address/health"
+    refute curl -sSfk -m "$PATIENCE_S" "https://$address/health"
+done
+
+# The next start keeps the certificate authority.
+"$VSTACKFS" umount "$MNT"
+kill "${services[@]}" 2>/dev/null || :
+await "$PATIENCE_S" all_gone
+cp "$CASE_DIR/volumes/tls/ca/ca.crt" "$WORK"
+FIRST='' compose_up compose.yaml
+await "$PATIENCE_S" page mount
+same "$WORK/ca.crt" "$CASE_DIR/volumes/tls/ca/ca.crt"
+same "$WORK/film.bin" "$MNT/film.bin"

@@ -68,7 +68,7 @@ umount "$DATA"
 
 # ---- vstack-meta ----
 mkdir "$CASE_DIR/meta"
-daemon_start "vstack-meta 1" "$BUILD/vstack-meta" --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/meta"
+daemon_start "vstack-meta 1" "$BUILD/vstack-meta" --trust-local-users --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/meta"
 cover "$CASE_DIR/meta"
 daemon_stop # writes the memtables to new files
 uncover "$CASE_DIR/meta"

@@ -19,7 +19,7 @@ at_exit() {
 run_node() {
     local n=$1
     shift
-    "$VSTACK_NODE" --id "n$n" --listen 127.0.0.1:0 --data "$CASE_DIR/n$n" --cluster "$CLUSTER" \
+    "$VSTACK_NODE" --trust-local-users --id "n$n" --listen 127.0.0.1:0 --data "$CASE_DIR/n$n" --cluster "$CLUSTER" \
         --metas "$DAEMON_URL" "$@" >"$CASE_DIR/n$n.out" 2>>"$CASE_DIR/n$n.err" </dev/null &
     NODE_PID[$n]=$!
 }
@@ -65,10 +65,10 @@ await "$PATIENCE_S" state_is n3 up
 
 # The store of another cluster, and another store under a name that is taken.
 FOREIGN=$(printf '%032x' 77)
-"$VSTACK_NODE" --id n6 --listen 127.0.0.1:0 --data "$CASE_DIR/foreign" --cluster "$FOREIGN" --metas "$DAEMON_URL" \
+"$VSTACK_NODE" --trust-local-users --id n6 --listen 127.0.0.1:0 --data "$CASE_DIR/foreign" --cluster "$FOREIGN" --metas "$DAEMON_URL" \
     >"$CASE_DIR/foreign.out" 2>"$CASE_DIR/foreign.err" </dev/null &
 NODE_PID[6]=$!
-rival=("$VSTACK_NODE" --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/rival" --cluster "$CLUSTER")
+rival=("$VSTACK_NODE" --trust-local-users --id n1 --listen 127.0.0.1:0 --data "$CASE_DIR/rival" --cluster "$CLUSTER")
 # An empty directory is the mount point of n1's disk, and stays empty. Without the replicas, a store is created.
 refute timeout "$PATIENCE_S" "${rival[@]}" --metas "$DAEMON_URL"
 finds 'is empty, but n1 is the id of another node' <"$CASE_DIR/said"

@@ -7,6 +7,9 @@ ARGS=(--id 1 --data "$META_DATA" --listen)
 # ---- refusals ------------------------------------------------------------------------------------
 
 meta_refused '0\.0\.0\.0:0 can be reached by other machines.*--insecure-lan' "${ARGS[@]}" 0.0.0.0:0
+daemon_refused 'every local user.*--tls DIR.*--trust-local-users' "$VSTACK_META" --id 1 --listen 127.0.0.1:0 --data "$WORK/open"
+absent "$WORK/open"
+meta_refused 'exclude each other' "${ARGS[@]}" 127.0.0.1:0 --tls "$WORK"
 meta_refused 'HOST:PORT' "${ARGS[@]}" 8080
 meta_refused '^vstack-meta: --data DIR is required' --id 1 --listen 127.0.0.1:0
 meta_refused '--id N must be 1 to 65535' --id 0 --listen 127.0.0.1:0 --data "$META_DATA"
@@ -51,7 +54,7 @@ daemon_stop
 # ---- what a first start that was killed leaves can be started ---------------------------------------
 
 mkdir -p "$CASE_DIR/half/acceptor"
-"$VSTACK_META" --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/half" >"$CASE_DIR/half.out" </dev/null &
+"$VSTACK_META" --trust-local-users --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/half" >"$CASE_DIR/half.out" </dev/null &
 DAEMON_PID=$!
 half_ready() { [ -s "$CASE_DIR/half.out" ] || ! [ -e "/proc/$DAEMON_PID" ]; }
 await "$PATIENCE_S" half_ready
@@ -59,7 +62,7 @@ daemon_stop
 
 # ---- one of several is not started alone -------------------------------------------------------------
 
-"$VSTACK_META" --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/three" --peers "$PEERS" --cluster $UUID --new \
+"$VSTACK_META" --trust-local-users --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/three" --peers "$PEERS" --cluster $UUID --new \
     >"$CASE_DIR/three.out" </dev/null &
 DAEMON_PID=$!
 three_ready() { [ -s "$CASE_DIR/three.out" ] || ! [ -e "/proc/$DAEMON_PID" ]; }

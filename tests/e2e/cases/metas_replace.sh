@@ -20,7 +20,7 @@ writes() {
 
 new_meta() { # ID REPLACE PEERS: in the background; its messages in meta4.err
     : >"$CASE_DIR/meta4.out" # is_ready must not see the line of the previous process
-    "$VSTACK_META" --id "$1" --replace "$2" --listen "127.0.0.1:$PORT" --data "$NEW_DATA" \
+    "$VSTACK_META" --trust-local-users --id "$1" --replace "$2" --listen "127.0.0.1:$PORT" --data "$NEW_DATA" \
         --cluster "$CLUSTER" --peers "$3" >"$CASE_DIR/meta4.out" 2>"$CASE_DIR/meta4.err" </dev/null &
     NEW_PID=$!
 }
@@ -57,7 +57,7 @@ vs_umount # without a majority the mount would wait for its metadata timeout
 kill -KILL "$NEW_PID"
 wait "$NEW_PID" || equal "how replica 4 ended" $? 137
 rm -rf "$NEW_DATA"
-if timeout "$PATIENCE_S" "$VSTACK_META" --id 4 --replace 2 --listen "127.0.0.1:$PORT" \
+if timeout "$PATIENCE_S" "$VSTACK_META" --trust-local-users --id 4 --replace 2 --listen "127.0.0.1:$PORT" \
     --data "$NEW_DATA" --cluster "$CLUSTER" --peers "$PEERS" \
     >"$CASE_DIR/meta4.out" 2>"$CASE_DIR/meta4.err" </dev/null; then
     fail "replica 4 came back with an empty disk"

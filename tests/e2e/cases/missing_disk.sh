@@ -69,7 +69,7 @@ stays_empty "$D/late disk" --disk "$D/late disk"
 vs_refused 'is in /etc/fstab, but is not mounted' node add "$D/late disk" --mount "$MNT"
 mkdir "$WORK/mnt"
 vs_refused 'is in /etc/fstab' --data "$WORK/library" --disk "$D/late disk" "$WORK/mnt"
-refute timeout "$PATIENCE_S" "$BUILD/vstack-node" --id n1 --listen 127.0.0.1:0 --data "$D/late disk"
+refute timeout "$PATIENCE_S" "$BUILD/vstack-node" --trust-local-users --id n1 --listen 127.0.0.1:0 --data "$D/late disk"
 finds 'is in /etc/fstab' <"$CASE_DIR/said"
 equal "files in the mount point" "$(ls -A "$D/late disk")" ""
 

@@ -7,6 +7,9 @@ ARGS=(--id n1 --data "$NODE_DATA" --listen)
 # ---- refusals ------------------------------------------------------------------------------------
 
 node_refused '0\.0\.0\.0:0 can be reached by other machines.*--insecure-lan' "${ARGS[@]}" 0.0.0.0:0
+daemon_refused 'every local user.*--tls DIR.*--trust-local-users' "$VSTACK_NODE" --id 1 --listen 127.0.0.1:0 --data "$WORK/open"
+absent "$WORK/open"
+node_refused 'exclude each other' "${ARGS[@]}" 127.0.0.1:0 --tls "$WORK"
 node_refused 'HOST:PORT' "${ARGS[@]}" 8080
 node_refused '^vstack-node: --data DIR is required' --id n1 --listen 127.0.0.1:0
 node_refused '--reserve PERCENT must be 0 to 50' "${ARGS[@]}" 127.0.0.1:0 --reserve 99

@@ -59,7 +59,7 @@ node_data "$DATA/nodes" >"$WORK/before"
 rm -r "$DATA/metas/1"
 mkdir "$DATA/metas/1"
 url=$(jq -r '.metas[0].url' "$DATA/cluster.json")
-"$VSTACK_META" --id 1 --listen "${url#*://}" --data "$DATA/metas/1" --cluster "$(jq -r .cluster "$DATA/cluster.json")" \
+"$VSTACK_META" --trust-local-users --id 1 --listen "${url#*://}" --data "$DATA/metas/1" --cluster "$(jq -r .cluster "$DATA/cluster.json")" \
     >"$WORK/empty.log" 2>&1 &
 await "$PATIENCE_S" curl -fsS --noproxy '*' "$url/health"
 kill $!

@@ -60,7 +60,7 @@ is_refused 2
 
 echo "without the others, it does not serve either"
 cl_kill9_all
-"$VSTACK_META" --id 2 --data "$DATA/metas/2" --listen "$(url_of 2 | sed 's|.*//||')" --existing \
+"$VSTACK_META" --trust-local-users --id 2 --data "$DATA/metas/2" --listen "$(url_of 2 | sed 's|.*//||')" --existing \
     --cluster "$(jq -r .cluster "$DATA/cluster.json")" --peers "1=$(url_of 1),2=$(url_of 2),3=$(url_of 3)" >"$WORK/alone" 2>&1 &
 alone=$!
 await "$PATIENCE_S" grep -q ready "$WORK/alone"

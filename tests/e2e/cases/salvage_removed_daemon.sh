@@ -17,7 +17,7 @@ rm -r "$DATA"/nodes/n[23] "$DATA/metas/1"
 refute vs salvage --from "$DATA" --into "$DATA/metas/1" --id 1 >"$CASE_DIR/salvage.out"
 read -ra arguments < <(sed -n 's/.*LOST: .* vstack-node \(.*\) URL$/\1/p' "$CASE_DIR/salvage.out")
 cl_up --degraded
-"$VSTACK_NODE" "${arguments[@]}" "$(jq -r '.metas[0].url' "$DATA/cluster.json")" >"$CASE_DIR/n1.log" 2>&1 &
+"$VSTACK_NODE" --trust-local-users "${arguments[@]}" "$(jq -r '.metas[0].url' "$DATA/cluster.json")" >"$CASE_DIR/n1.log" 2>&1 &
 daemon=$!
 await "$PATIENCE_S" cmp "$WORK/video" "$MNT/video"
 kill $daemon

@@ -46,7 +46,7 @@ grep -q '^<4>.*--allow-faults' "$CASE_DIR/daemon.err" || fail "the journal gets 
 unset JOURNAL_STREAM
 
 : >"$told"
-daemon_start "vstack-meta 1" "$VSTACK_META" --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/meta"
+daemon_start "vstack-meta 1" "$VSTACK_META" --trust-local-users --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/meta"
 await "$PATIENCE_S" grep -qx READY=1 "$told"
 hears WATCHDOG=1
 daemon_stop

@@ -44,7 +44,7 @@ for disk in full ro; do
     [ $disk = full ] || why='Read-only.*writable'
     refused "$why" "$VSTACKFS" --data "$CASE_DIR/$disk" "$MNT"
     refused "$why" "$VSTACKFS" -f --data "$CASE_DIR/$disk" "$MNT"
-    refused "$CASE_DIR/$disk.*(full|read-only)" "$meta" --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/$disk"
+    refused "$CASE_DIR/$disk.*(full|read-only)" "$meta" --trust-local-users --id 1 --listen 127.0.0.1:0 --data "$CASE_DIR/$disk"
 done
 umount "$CASE_DIR/full" "$CASE_DIR/ro"
 

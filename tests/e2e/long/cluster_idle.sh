@@ -19,7 +19,7 @@ is_idle() { # WHEN [KIND OF HEARTBEAT]
 # n5_starts ARGUMENT...: node n5 by hand, at its address.
 n5_starts() {
     rm -f "$CASE_DIR/n5.out" # what the process before it said is not waited for
-    "$VSTACK_NODE" --id n5 --listen "${N5_URL#http://}" --cluster "$CLUSTER" --metas "$METAS" "$@" \
+    "$VSTACK_NODE" --trust-local-users --id n5 --listen "${N5_URL#http://}" --cluster "$CLUSTER" --metas "$METAS" "$@" \
         >"$CASE_DIR/n5.out" 2>"$CASE_DIR/n5.err" </dev/null &
     N5=$!
     await "$PATIENCE_S" grep -q ready "$CASE_DIR/n5.out"

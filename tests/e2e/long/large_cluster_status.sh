@@ -17,7 +17,7 @@ mv "$DATA/meta" "$CASE_DIR/meta-1"
 
 for name in meta-{1,2,3} "${NODES[@]}"; do hm_url "$name"; done
 ask() { curl -sS -m "$PATIENCE_S" "${URL[meta-1]}$1" | jq -er "$2"; }
-"$BUILD/vstack-meta" --id 1 --listen "${URL[meta-1]#*//}" --data "$CASE_DIR/meta-1" >"$LOG/meta-1.ready" 2>>"$LOG/meta-1.log" &
+"$BUILD/vstack-meta" --trust-local-users --id 1 --listen "${URL[meta-1]#*//}" --data "$CASE_DIR/meta-1" >"$LOG/meta-1.ready" 2>>"$LOG/meta-1.log" &
 PID[meta-1]=$!
 hm_ready meta-1
 CLUSTER=$(ask /health .cluster)

@@ -18,6 +18,7 @@ static int parse(struct meta_options *o, const char *const more[], char why[VS_W
 
     for (unsigned i = 0; more[i] != NULL; i++)
         argv[argc++] = more[i];
+    argv[argc++] = "--trust-local-users";
     why[0] = '\0';
     return meta_options_parse(o, argc, (char **)argv, why);
 }

@@ -25,9 +25,9 @@ static int parse(struct node_options *o, char why[VS_WHY_BYTES], const char *lin
     return node_options_parse(o, argc, argv, why);
 }
 
-#define NEEDED "--id n1 --listen 127.0.0.1:0 --data /d"
+#define NEEDED "--id n1 --listen 127.0.0.1:0 --data /d --trust-local-users"
 
-static void three_flags_are_enough(void **state)
+static void four_flags_are_enough(void **state)
 {
     struct node_options o;
     char why[VS_WHY_BYTES];
@@ -105,7 +105,7 @@ static void what_is_wrong_is_named(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(three_flags_are_enough),
+        cmocka_unit_test(four_flags_are_enough),
         cmocka_unit_test(every_flag_is_taken),
         cmocka_unit_test(what_is_wrong_is_named),
     };
