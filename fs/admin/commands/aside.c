@@ -2,8 +2,8 @@
  * DIR.aside-TIME before new metadata is made in DIR. If none was made, it gets its old name back.
  *
  * Failure: metadata that a process has open is not renamed; the error names that process. */
+#include "fs/admin/commands/aside.h"
 #include "common/base/clock.h"
-#include "fs/admin/commands/cli.h"
 #include "fs/mount/point/mount_unit.h"
 #include <errno.h>
 #include <fcntl.h>

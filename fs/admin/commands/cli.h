@@ -79,11 +79,4 @@ int cli_restore_mirror(const struct cli_args *a, struct cli_restore restore);
 /* Print the member `trash` of a report in one line. */
 void cli_trash_print_state(const struct vs_json *trash, const char *indent);
 
-/* Rename the old metadata directory `dir` and write its new name to `kept`, or "" if there was
- * none. Returns the exit code; if it is not 0, nothing was renamed. Afterwards call
- * cli_aside_settle(), where `made` says whether there is new metadata in `dir`. If not, the old
- * directory gets its name back. */
-int cli_set_aside(const char *dir, char kept[CLI_PATH_BYTES]);
-void cli_aside_settle(const char *dir, const char *kept, bool made);
-
 #endif

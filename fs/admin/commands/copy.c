@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/copy/mirror.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/trash.h"
@@ -278,7 +279,7 @@ static int copy_scanned(struct command *m)
     if (code == 0 && has_started && !a->only_damaged) {
         code = execute(m);
         if (code == 0 && c->left == 0 && c->is_restore)
-            code = restore_record(c, m->restore.keep_s, m->restore.overdue_s);
+            code = mirror_record_restore(c, m->restore.keep_s, m->restore.overdue_s);
     }
     code |= c->left > 0;
     if (a->json)

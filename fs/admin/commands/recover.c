@@ -2,7 +2,8 @@
 #include "fs/admin/commands/recover.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/cluster/cluster_mounts.h"
-#include "fs/admin/setup/setup.h"
+#include "fs/admin/setup/local.h"
+#include "fs/admin/setup/setup_recover.h"
 #include "fs/mount/start/path.h"
 #include <fcntl.h>
 #include <libgen.h>

@@ -13,7 +13,7 @@
 #define VS_FS_ADMIN_COMMANDS_RECOVER_H
 
 #include "fs/admin/cluster/cluster_run.h"
-#include "fs/admin/commands/salvage.h"
+#include "fs/admin/commands/salvage_view.h"
 #include "fs/admin/setup/recover_driver.h"
 #include "fs/admin/setup/units.h"
 #include "meta/history/lineage.h"

@@ -3,7 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
-#include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/aside.h"
 #include "fs/admin/commands/recover.h"
 #include "fs/admin/setup/machine_record.h"
 #include "fs/mount/start/path.h"

@@ -3,6 +3,7 @@
  * metadata. */
 #include "meta/rescue/restore.h"
 #include "common/base/cleanup.h"
+#include "fs/admin/commands/aside.h"
 #include "fs/admin/commands/cli.h"
 #include <stdio.h>
 #include <string.h>

@@ -105,9 +105,6 @@ int mirror_forget(const char *source, const char *destination);
 
 /* ---- between the parts: mirror_record.c ---- */
 
-/* Get the library, inode and content version of a file or directory. -EBUSY: it is being written.
- */
-int mirror_identity(int fd, char ret[MIRRORS_IDENTITY_BYTES]);
 /* Whether `copy` has the type, size and modification time of `source`. */
 bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
 /* Return an object with the array "mirrors" of a library, if it has any. NULL: it is unreadable. */
@@ -129,6 +126,9 @@ int mirror_record_damage(struct mirror *m, uint64_t count);
 int mirror_record_share(struct mirror *m);
 /* Save that the run was complete. */
 int mirror_complete(struct mirror *m);
+/* After a restore, let the library's next run take the mirror over. `keep_s` and `overdue_s` are as
+ * in struct mirror, for that run. */
+int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s);
 
 /* ---- mirror_open.c ---- */
 

@@ -179,6 +179,14 @@ int mirror_set_origin(const char *id, int fd, const char *identity)
     return write_text(fd, ORIGIN_XATTR, text);
 }
 
+int mirror_identity(int fd, char ret[MIRRORS_IDENTITY_BYTES])
+{
+    const ssize_t len = fgetxattr(fd, "user.vstack.identity", ret, MIRRORS_IDENTITY_BYTES - 1);
+
+    ret[len < 0 ? 0 : len] = '\0';
+    return len < 0 ? -errno : 0;
+}
+
 struct mirror_version mirror_version_parse(const char *identity)
 {
     struct mirror_version v = { 0 };

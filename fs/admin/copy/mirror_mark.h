@@ -51,6 +51,9 @@ bool mirror_origin(const char *id, int fd, char ret[MIRRORS_IDENTITY_BYTES]);
 int mirror_set_origin(const char *id, int fd, const char *identity);
 /* The identity of a link or special file is only its inode. */
 struct mirror_version mirror_version_parse(const char *identity);
+/* Get the library, inode and content version of a file or directory. -EBUSY: it is being written.
+ */
+int mirror_identity(int fd, char ret[MIRRORS_IDENTITY_BYTES]);
 
 /* The checksum of a copy is made from its size and the `digests` of copy_content(). */
 int mirror_set_checksum(int fd, uint64_t size, const struct vs_buf *digests);

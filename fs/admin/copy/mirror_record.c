@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "fs/admin/copy/mirror.h"
+#include "fs/admin/copy/restore.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -17,14 +18,6 @@
 #define METADATA_POLL_US    500000
 
 /* ---- files ---- */
-
-int mirror_identity(int fd, char ret[MIRRORS_IDENTITY_BYTES])
-{
-    const ssize_t len = fgetxattr(fd, "user.vstack.identity", ret, MIRRORS_IDENTITY_BYTES - 1);
-
-    ret[len < 0 ? 0 : len] = '\0';
-    return len < 0 ? -errno : 0;
-}
 
 bool mirror_looks_equal(const struct stat *source, const struct stat *copy)
 {
@@ -281,4 +274,36 @@ int mirror_forget(const char *source, const char *destination)
     if (record == NULL)
         return cli_fail("%s: no such mirror; vstackfs status lists them", destination);
     return mirror_record_save(mount, cli_text(record, "id"), NULL);
+}
+
+int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s)
+{
+    CLI_AUTO_JSON struct vs_json *records = mirror_records(c->library.mount), *j = NULL;
+    const struct mirror_mark *mark = &c->sources->mark;
+    const struct vs_json *old = mirror_record_find(records, "id", mark->id);
+    char identity[MIRRORS_IDENTITY_BYTES];
+    struct mirror_settings settings;
+    bool is_own_mirror;
+
+    if (!c->target.was_mirrored)
+        return 0;
+    if (records == NULL || mirror_identity(c->destinations->fd, identity) < 0)
+        return cli_fail("%s: cannot read the list of its mirrors", c->library.mount);
+    is_own_mirror = strcmp(identity, mark->source) == 0 && mark->runs <= cli_number(old, "runs");
+    j = mirror_record_new(old, restore_folder(c), identity, c->sources->path);
+    if (!is_own_mirror)
+        vs_json_set_u64(j, "restored_runs", mark->runs);
+    if (mirror_settings_read(c->sources->fd, &settings) == 0) {
+        vs_json_set_u64(j, "keep_s", (uint64_t)settings.keep_s);
+        vs_json_set_u64(j, "overdue_s", (uint64_t)settings.overdue_s);
+    } else if (old == NULL) {
+        vs_json_set_u64(j, "overdue_s", MIRROR_OVERDUE_S_DEFAULT);
+    }
+    if (keep_s != 0)
+        vs_json_set_u64(j, "next_keep_s", (uint64_t)keep_s);
+    if (overdue_s != 0) {
+        vs_json_set_u64(j, "overdue_s", overdue_s == MIRROR_NEVER ? 0 : (uint64_t)overdue_s);
+        vs_json_set_u64(j, "next_overdue_s", cli_number(j, "overdue_s"));
+    }
+    return mirror_record_save(c->library.mount, mark->id, j);
 }

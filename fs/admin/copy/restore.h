@@ -2,7 +2,7 @@
  *
  * Happy path: restore_check_target() compares the target with what was mirrored. restore_repair()
  * gives the damaged files their content back. The engine then copies what is missing, and applies
- * the settings. At last restore_record() lets the library's next run take the mirror over.
+ * the settings.
  * Failure: each step can be repeated.
  *
  * Unless stated, the results are exit codes. Threads: as for fs/admin/copy/copy.h. */
@@ -17,8 +17,6 @@
 int restore_check_target(struct copy *c, bool is_confirmed);
 /* Give the target the mirror's permissions if it is new, and otherwise take access away only. */
 int restore_top_permissions(const struct copy *c);
-/* `keep_s` and `overdue_s` are as in struct mirror, for that run. */
-int restore_record(const struct copy *c, int64_t keep_s, int64_t overdue_s);
 /* Return the path of the target from the root of its library. */
 const char *restore_folder(const struct copy *c);
 

@@ -1,6 +1,6 @@
 /* restore_target: compares the target of a restore with the directory that was mirrored. */
 #include "common/base/cleanup.h"
-#include "fs/admin/copy/mirror.h"
+#include "fs/admin/copy/mirror_rules.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "meta/model/attr.h"
@@ -104,36 +104,4 @@ int restore_top_permissions(const struct copy *c)
                        "has the mode %o; compare getfacl of both",
                        to->path, mode & ALLPERMS);
     return 0;
-}
-
-int restore_record(const struct copy *c, int64_t keep_s, int64_t overdue_s)
-{
-    CLI_AUTO_JSON struct vs_json *records = mirror_records(c->library.mount), *j = NULL;
-    const struct mirror_mark *mark = &c->sources->mark;
-    const struct vs_json *old = mirror_record_find(records, "id", mark->id);
-    char identity[MIRRORS_IDENTITY_BYTES];
-    struct mirror_settings settings;
-    bool is_own_mirror;
-
-    if (!c->target.was_mirrored)
-        return 0;
-    if (records == NULL || mirror_identity(c->destinations->fd, identity) < 0)
-        return cli_fail("%s: cannot read the list of its mirrors", c->library.mount);
-    is_own_mirror = strcmp(identity, mark->source) == 0 && mark->runs <= cli_number(old, "runs");
-    j = mirror_record_new(old, restore_folder(c), identity, c->sources->path);
-    if (!is_own_mirror)
-        vs_json_set_u64(j, "restored_runs", mark->runs);
-    if (mirror_settings_read(c->sources->fd, &settings) == 0) {
-        vs_json_set_u64(j, "keep_s", (uint64_t)settings.keep_s);
-        vs_json_set_u64(j, "overdue_s", (uint64_t)settings.overdue_s);
-    } else if (old == NULL) {
-        vs_json_set_u64(j, "overdue_s", MIRROR_OVERDUE_S_DEFAULT);
-    }
-    if (keep_s != 0)
-        vs_json_set_u64(j, "next_keep_s", (uint64_t)keep_s);
-    if (overdue_s != 0) {
-        vs_json_set_u64(j, "overdue_s", overdue_s == MIRROR_NEVER ? 0 : (uint64_t)overdue_s);
-        vs_json_set_u64(j, "next_overdue_s", cli_number(j, "overdue_s"));
-    }
-    return mirror_record_save(c->library.mount, mark->id, j);
 }

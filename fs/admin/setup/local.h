@@ -11,12 +11,8 @@
 #ifndef VS_FS_ADMIN_SETUP_LOCAL_H
 #define VS_FS_ADMIN_SETUP_LOCAL_H
 
-#include "common/base/err.h"
+#include "fs/admin/setup/config_dir.h"
 #include "fs/admin/setup/list.h"
-
-#define MACHINE_PATH_BYTES     1024
-#define MACHINE_FILE_BYTES_MAX (1u << 20) /* of /etc/fstab and the like */
-#define MACHINE_USER           "vstack"   /* runs the nodes and replicas */
 
 struct machine_local {
     char name[MACHINE_NAME_BYTES];
@@ -27,16 +23,6 @@ struct machine_local {
     bool is_founder;               /* it ran `setup`, not `join` */
     bool is_member;                /* false: setup or join stopped before it started any daemon */
 };
-
-/* Return $VSTACK_CONFIG_DIR; or PREFIX/etc/vstack for a program in a private PREFIX/bin, if that
- * exists; or /etc/vstack. */
-const char *machine_config_dir(void);
-/* Write the path of a file in that directory. Returns `ret`. */
-const char *machine_config_path(char ret[MACHINE_PATH_BYTES], const char *fmt, ...)
-    __attribute__((format(printf, 2, 3)));
-
-/* Wait for the lock. Returns a descriptor, whose closing releases it, or a negative errno. */
-int machine_lock(char why[VS_WHY_BYTES]);
 
 /* -ENOENT: this machine was not set up. */
 int machine_local_load(struct machine_local *ret, char why[VS_WHY_BYTES]);
@@ -55,14 +41,5 @@ int machine_save_cluster(const struct machine_local *local, struct cluster_json 
                          char why[VS_WHY_BYTES]);
 /* Load cluster.json, and with it the identity of this process. */
 int machine_load_cluster(struct cluster_json *ret, char why[VS_WHY_BYTES]);
-
-/* Replace a file atomically, unless it already has this text. */
-int machine_save_text(const char *path, const char *text, unsigned mode, char why[VS_WHY_BYTES]);
-/* Add lines to a file of the system, atomically. It keeps its mode, and a link to it stays. */
-int machine_append_text(const char *path, const char *lines, char why[VS_WHY_BYTES]);
-/* Replace a public file in a member's certificate directory. It is renamed into place, because
- * root must not write in a directory that belongs to a daemon's user. Needs machine_lock(). */
-int machine_save_member_file(const char *dir, const char *name, const char *text,
-                             char why[VS_WHY_BYTES]);
 
 #endif

@@ -1,5 +1,5 @@
 /* setup: makes this machine the first of a cluster (setup_first.c), or a further one
- * (setup_join.c), or recovers its cluster after the loss of the metadata (setup_recover.c).
+ * (setup_join.c).
  *
  * Happy path: the request is checked; the machine gets its certificates and its place in the list;
  * machine.json then records that it is a member; its daemons, the agent and the mount are started.
@@ -15,7 +15,6 @@
 #include "common/base/err.h"
 #include "common/cluster/invitation.h"
 #include "fs/admin/setup/list.h"
-#include "fs/admin/setup/recover_driver.h"
 
 /* NULL means that the user gave none. */
 struct setup_request {
@@ -34,12 +33,5 @@ struct setup_request {
 int setup_first(const struct setup_request *request, char why[VS_WHY_BYTES]);
 int setup_join(const struct setup_request *request, struct invitation *invitation,
                char why[VS_WHY_BYTES]);
-
-/* Salvage one replica from the nodes, and make the cluster use it instead of all others. `disks`
- * are nodes that were moved here from a lost machine. -EALREADY: they have a quorum, and lack
- * nothing; -VS_EDOWN: something is silent that `lost` does not name; -ENODATA: there are losses.
- * After these errors nothing has changed. */
-int setup_recover(const struct recover_options *options, struct salvage_result *result,
-                  char why[VS_WHY_BYTES]);
 
 #endif

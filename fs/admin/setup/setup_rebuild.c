@@ -1,9 +1,9 @@
 /* setup_rebuild: the metadata of a recovery: a backup of the present replicas, and the directory of
  * the rebuilt one. No daemon uses that directory before the list names its replica. */
+#include "fs/admin/setup/setup_rebuild.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "fs/admin/setup/setup_impl.h"
 #include "meta/model/schema.h"
 #include "meta/replica/replica.h"
 #include "meta/report/connection.h"

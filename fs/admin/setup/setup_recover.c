@@ -5,6 +5,7 @@
  * with only that replica is the step that cannot be undone. From there the agents finish, even if
  * this command is interrupted: they revoke the old replicas (fs/admin/setup/fence.h), restart nodes
  * and mounts, and grow to three replicas. The directories of the old replicas are never touched. */
+#include "fs/admin/setup/setup_recover.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
@@ -13,7 +14,7 @@
 #include "common/os/min_timeout.h"
 #include "fs/admin/setup/apply.h"
 #include "fs/admin/setup/directory.h"
-#include "fs/admin/setup/setup_impl.h"
+#include "fs/admin/setup/setup_rebuild.h"
 #include "fs/admin/setup/survey.h"
 #include "meta/rescue/node_search.h"
 #include <stdio.h>

@@ -7,8 +7,9 @@
 #define VS_FS_ADMIN_SETUP_UNITS_H
 
 #include "common/base/err.h"
+#include "common/cluster/file.h"
+#include "fs/admin/setup/config_dir.h"
 #include "fs/admin/setup/env_file.h"
-#include "fs/admin/setup/local.h"
 
 #define UNIT_CONF_BYTES_MAX 65536
 #define UNIT_VALUE_BYTES    ENV_VALUE_BYTES

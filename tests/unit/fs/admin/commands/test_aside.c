@@ -1,5 +1,6 @@
 /* --set-aside: old metadata is kept, whatever comes of the new one, and never taken from a process.
  */
+#include "fs/admin/commands/aside.h"
 #include "tests/support/cli_rig.h"
 #include <fcntl.h>
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* The output of a salvage, which the commands salvage and recover share. */
-#ifndef VS_FS_ADMIN_COMMANDS_SALVAGE_H
-#define VS_FS_ADMIN_COMMANDS_SALVAGE_H
+#ifndef VS_FS_ADMIN_COMMANDS_SALVAGE_VIEW_H
+#define VS_FS_ADMIN_COMMANDS_SALVAGE_VIEW_H
 
 #include "fs/admin/support/command.h"
 #include "meta/rescue/salvage.h"
