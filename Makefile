@@ -74,7 +74,7 @@ include $(sort $(wildcard bench/module.mk packaging/module.mk tests/*/module.mk)
 
 IN_EACH_TEST  := tests/support/keep_memory.c tests/support/thread_note.c
 SUPPORT_SRCS  := $(filter-out %/all.c $(IN_EACH_TEST),$(sort $(wildcard tests/support/*.c)))
-UNIT_TESTS    := $(sort $(wildcard tests/unit/*/test_*.c tests/unit/*/*/test_*.c tests/unit/*/*/*/test_*.c))
+UNIT_TESTS    := $(sort $(wildcard tests/unit/*/test_*.c tests/unit/*/*/test_*.c tests/unit/*/*/*/test_*.c tests/unit/*/*/*/*/test_*.c))
 CONTRACTS     := $(sort $(wildcard tests/contract/*/*/test_*.c))
 FUZZ_TARGETS  := $(sort $(wildcard tests/fuzz/fuzz_*.c))
 BENCHES       := $(sort $(wildcard bench/*_bench.c))

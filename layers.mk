@@ -4,11 +4,20 @@
 # The vstackfs program: the table of commands, and one file per command
 ROOMS += fs/admin/commands
 
-# The processes of a mount: the supervisor, the worker, the watchdog and the web server
-ROOMS += fs/mount/daemon
+# The processes of a mount: its command line, the supervisor, the worker and the watchdog
+ROOMS += fs/daemon
 
-# Cluster management: starting and stopping daemons, membership and certificates
-ROOMS += fs/admin/cluster
+# The processes of the web application: the server in its sandbox, and its helper outside
+ROOMS += fs/web/process
+
+# vstackfs recover: its plan, its driver, and the steps for a library, a local cluster and a cluster of machines
+ROOMS += fs/admin/recover
+
+# A local cluster, as vstackfs up runs it: its daemons, members and certificates
+ROOMS += fs/admin/up
+
+# The machines of a cluster: setup and join, their list, the agent that follows it, and the commands that change it
+ROOMS += fs/admin/machines
 
 # The setup of a single machine: its questions, its plan, and a step for each part
 ROOMS += fs/admin/standalone
@@ -16,13 +25,13 @@ ROOMS += fs/admin/standalone
 # The machine's physical disks: listing them, formatting blank ones, and mounting them
 ROOMS += fs/admin/disks
 
-# One machine of a cluster: the list of machines, and the certificates, settings and units that follow from it; recovery from the loss of all replicas
-ROOMS += fs/admin/setup
+# The host's configuration files, systemd units and programs
+ROOMS += fs/admin/host
 
-# The options of a mount, and their parser
-ROOMS += fs/mount/options
+# vstackfs mirror: its runs, its record in the library, and the checks of its copies
+ROOMS += fs/admin/mirror
 
-# The copy engine of import and export: scanning, copying, verifying and deleting
+# The copy engine of import, export, mirror and restore: scanning, copying, verifying and deleting
 ROOMS += fs/admin/copy
 
 # What the commands share: the table of options, finding a mount, reading its reports
@@ -38,13 +47,19 @@ ROOMS += fs/admin/bench
 ROOMS += fs/web
 
 # The web server's sandbox, and its requests to the helper outside it
-ROOMS += fs/confine
+ROOMS += fs/web/sandbox
+
+# The options of a mount, and their parser
+ROOMS += fs/mount/options
 
 # FUSE callbacks, each of which decodes a request, calls a lower layer and replies once
 ROOMS += fs/mount/fuse
 
 # A mount's status and control interface: .vstack/, extended attributes, free space; on-demand backup, garbage collection and failure drills
 ROOMS += fs/mount/report
+
+# Alerts: when to send one, its text, and its delivery
+ROOMS += fs/mount/alerts
 
 # Listing the trash, restoring from it, and undoing changes
 ROOMS += fs/mount/trash
@@ -56,10 +71,10 @@ ROOMS += fs/mount/start
 ROOMS += fs/mount/peers
 
 # Snapshots: read-only views of the library at earlier points of the trash's log
-ROOMS += fs/mount/snapshot
+ROOMS += fs/mount/trash/snapshot
 
 # Pure: the library at an earlier time, and the ordered changes that return to it
-ROOMS += fs/mount/past
+ROOMS += fs/mount/trash/past
 
 # Publishing completed files from the inbox into the library
 ROOMS += fs/mount/inbox
@@ -70,8 +85,14 @@ ROOMS += fs/mount/tree
 # The data of a file being written, until it is stored
 ROOMS += fs/mount/write
 
-# A mount's background jobs: media descriptions, metadata snapshots on the nodes, view counts
+# A mount's background jobs: media descriptions, the search for lost files, view counts
 ROOMS += fs/mount/jobs
+
+# Keeping the trash: expiry, space, holds and their alarms, and the points of snapshots
+ROOMS += fs/mount/trash/keeper
+
+# The snapshots and the log of the metadata on the nodes
+ROOMS += fs/mount/metadata_log
 
 # Read requests and read-ahead
 ROOMS += fs/mount/read

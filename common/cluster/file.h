@@ -26,7 +26,7 @@ int cluster_file_save(const char *path, const struct cluster_json *c, char why[V
 /* Return whether `path`, which may be NULL, is where the systemd units keep the file. Advice then
  * names those units. */
 bool cluster_file_is_of_units(const char *path);
-/* Load the list of machines (fs/admin/setup/list.h) that belongs to this file; NULL if there is
+/* Load the list of machines (fs/admin/machines/list.h) that belongs to this file; NULL if there is
  * none. */
 struct vs_json *cluster_file_machines(const char *path);
 /* Return how the metadata replicas of this file are started, for a message. */

@@ -4,7 +4,7 @@
  * lines and lines that begin with # or ; are comments. Failure: `why` begins with "FILE:LINE: ",
  * and never quotes the text, which may be a secret.
  *
- * The settings of units are read by systemd, by other rules (fs/admin/setup/env_file.h).
+ * The settings of units are read by systemd, by other rules (fs/admin/host/env_file.h).
  *
  * Threads: one for each file. */
 #ifndef VS_COMMON_TEXT_EDITED_FILE_H

@@ -1,4 +1,4 @@
-/* The routes that the helper carries out (fs/confine/helper.h):
+/* The routes that the helper carries out (fs/web/sandbox/helper.h):
  *
  *   POST /api/drill?seconds=30  start a drill with simulated faults; GET returns its state
  *   POST /api/check             the same for `vstackfs fsck`
@@ -13,7 +13,7 @@
  * neither root nor the owner of the mount. */
 #include "common/base/cleanup.h"
 #include "common/os/conf.h"
-#include "fs/confine/helper.h"
+#include "fs/web/sandbox/helper.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* Identifies local users, and switches the file system identity of a thread. */
 #include "fs/web/caller.h"
 #include "common/base/cleanup.h"
-#include "fs/confine/sandbox.h"
-#include "fs/confine/unix_user.h"
+#include "fs/web/sandbox/sandbox.h"
+#include "fs/web/sandbox/unix_user.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/inet_diag.h>

@@ -2,7 +2,7 @@
 #include "fs/web/link_list.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "fs/confine/own_files.h"
+#include "fs/web/sandbox/own_files.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

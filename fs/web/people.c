@@ -6,8 +6,8 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
-#include "fs/confine/own_files.h"
 #include "fs/web/film_link.h"
+#include "fs/web/sandbox/own_files.h"
 #include "fs/web/web.h"
 
 #include <errno.h>

@@ -2,8 +2,8 @@
  */
 #include "fs/web/replacement.h"
 #include "common/base/assert.h"
-#include "fs/confine/sandbox.h"
 #include "fs/web/caller.h"
+#include "fs/web/sandbox/sandbox.h"
 #include <endian.h>
 #include <errno.h>
 #include <linux/posix_acl.h>

@@ -9,8 +9,8 @@
 #include "common/base/err.h"
 #include "common/http/listen.h"
 #include "common/page/page.h"
-#include "fs/confine/own_files.h"
 #include "fs/mount/point/mount_point.h"
+#include "fs/web/sandbox/own_files.h"
 #include "fs/web/web.h"
 #include <fcntl.h>
 #include <poll.h>

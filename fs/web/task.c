@@ -5,9 +5,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
-#include "fs/confine/helper.h"
 #include "fs/mount/report/control.h"
-#include "fs/mount/snapshot/names.h"
+#include "fs/mount/trash/snapshot/names.h"
+#include "fs/web/sandbox/helper.h"
 #include "fs/web/web.h"
 #include "meta/model/acl.h"
 #include <fcntl.h>

@@ -11,8 +11,8 @@
 #include "common/text/edited_file.h"
 #include "common/text/name_fold.h"
 #include "common/text/normal_form.h"
-#include "fs/confine/own_files.h"
-#include "fs/confine/unix_user.h"
+#include "fs/web/sandbox/own_files.h"
+#include "fs/web/sandbox/unix_user.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -14,11 +14,11 @@
 #include "common/base/buf.h"
 #include "common/http/server.h"
 #include "common/os/exec.h"
-#include "fs/confine/sandbox.h"
 #include "fs/web/caller.h"
 #include "fs/web/catalog.h"
 #include "fs/web/handles.h"
 #include "fs/web/people.h"
+#include "fs/web/sandbox/sandbox.h"
 #include "fs/web/web_path.h"
 #include <stdatomic.h>
 #include <sys/stat.h>

@@ -32,7 +32,7 @@ bool cutter_sandbox_landlock(void);
 /* Log once for this process which wall the kernel lacks. */
 void cutter_sandbox_report(void);
 
-/* ---- shared with the web server's sandbox (fs/confine/sandbox.h) ---- */
+/* ---- shared with the web server's sandbox (fs/web/sandbox/sandbox.h) ---- */
 
 long sandbox_landlock_version(void); /* less than 1: there is none */
 /* cutter_sandbox_landlock(), but keep `rights` below a directory, and the right to send signals. */

@@ -1,7 +1,7 @@
 /* tail_record: stores keep a copy of the metadata, and beside it the journal entries that are newer
- * than the copy, the "tail" (fs/mount/jobs/meta_tail.h). A record has a few of these entries. So
- * the metadata can be restored from the stores alone, up to a moment ago. docs/FORMAT.md, "Metadata
- * snapshot and log", has every byte.
+ * than the copy, the "tail" (fs/mount/metadata_log/meta_tail.h). A record has a few of these
+ * entries. So the metadata can be restored from the stores alone, up to a moment ago.
+ * docs/FORMAT.md, "Metadata snapshot and log", has every byte.
  *
  * A record names its slots, which have no gap. Its fragments belong to an upload session, and the
  * record names the session before that one. After a restore of the metadata the same slot numbers

@@ -8,8 +8,8 @@
  * continue from `slot`. When too many requests wait, a new one is answered at once.
  *
  * A second feed holds the journal entries themselves (META_ENTRIES). Mounts keep these on the
- * stores, beside a copy of the metadata (fs/mount/jobs/meta_tail.h). A third one holds their
- * effects (META_EFFECTS), which go there, too.
+ * stores, beside a copy of the metadata (fs/mount/metadata_log/meta_tail.h). A third one holds
+ * their effects (META_EFFECTS), which go there, too.
  *
  * A replica answers with the changes that it has applied itself, even if it is not the leader.
  * Slots are the same on all replicas, so the next request may go to another one. A client that must

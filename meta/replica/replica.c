@@ -17,7 +17,8 @@
 #define READ_THREADS 2
 #define ALONE_PID    1     /* proposer id of a single replica without one in its configuration */
 #define ALONE_RING   16384 /* number of slots that a single replica keeps */
-#define ALONE_KEPT   1024  /* for the metadata log on the nodes (fs/mount/jobs/tail_resume.h) */
+#define ALONE_KEPT                                                                                 \
+    1024 /* for the metadata log on the nodes (fs/mount/metadata_log/tail_resume.h) */
 #define REFILL_NS    (5 * VS_NS_PER_S)
 #define LEAD_POLL_NS VS_NS_PER_MS
 

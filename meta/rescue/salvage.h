@@ -1,9 +1,9 @@
 /* salvage: a metadata directory made from the records of the stores alone, when the metadata is
  * lost. No byte of a store is changed or copied; the stores are used as they are afterwards.
  *
- * The stores have a copy of the metadata (fs/mount/jobs/meta_copy.h), and the later entries of the
- * journal up to a moment ago (fs/mount/jobs/meta_tail.h), which are the whole namespace. In
- * addition, each commit of a file with chunks has stored its list of chunks
+ * The stores have a copy of the metadata (fs/mount/metadata_log/meta_copy.h), and the later entries
+ * of the journal up to a moment ago (fs/mount/metadata_log/meta_tail.h), which are the whole
+ * namespace. In addition, each commit of a file with chunks has stored its list of chunks
  * (ingest/put/segment_copy.h), so that every committed file is found, even if it is newer than
  * those entries.
  *

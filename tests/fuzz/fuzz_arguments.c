@@ -3,7 +3,7 @@
 #include "common/base/assert.h"
 #include "fs/admin/bench/options.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/mount/daemon/mount_options.h"
+#include "fs/daemon/mount_options.h"
 #include "node/daemon/options.h"
 
 #include <stdlib.h>

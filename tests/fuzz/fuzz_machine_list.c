@@ -3,7 +3,7 @@
  * and parsing. A refusal has a sentence. */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
-#include "fs/admin/setup/list.h"
+#include "fs/admin/machines/list.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * first byte says which: the mark of a clean stop, the number of the mount, the progress of the
  * metadata's tail. What is taken prints as something that is taken again, and means the same. */
 #include "common/base/assert.h"
-#include "fs/mount/jobs/tail_owner.h"
+#include "fs/mount/metadata_log/tail_owner.h"
 #include "fs/mount/peers/mount_id.h"
 #include "fs/mount/start/clean_mark.h"
 

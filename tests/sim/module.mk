@@ -4,7 +4,7 @@
 SIM_SRCS  := $(sort $(wildcard tests/sim/*.c))
 SIM_WORLD := tests/sim/sim_faults.c tests/sim/sim_net.c tests/sim/sim_store.c tests/sim/sim_world.c
 # The files that hold a mutant.
-SIM_CORE  := $(sort $(shell grep -l PX_MUTANT fs/mount/past/*.c meta/*/*.c sched/plan/*.c))
+SIM_CORE  := $(sort $(shell grep -l PX_MUTANT fs/mount/trash/past/*.c meta/*/*.c sched/plan/*.c))
 
 SEED   ?= 1
 N      ?= 20000
@@ -18,11 +18,11 @@ sim: $(BUILD)/sim ## simulated schedules of registers, journal, reads and repair
 sim-mutants: $(BUILD)/sim-mutants ## each deliberate error must be found (MUTANTS="1 4": only these)
 	@$(BUILD)/sim-mutants --mutants $(MUTANTS)
 
-$(BUILD)/sim: $(patsubst %.c,$(BUILD)/obj/%.o,$(SIM_SRCS)) $(call archives,fs/mount/past)
+$(BUILD)/sim: $(patsubst %.c,$(BUILD)/obj/%.o,$(SIM_SRCS)) $(call archives,fs/mount/trash/past)
 	@echo "  LD    $@"
 	@$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
-$(BUILD)/sim-mutants: $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(SIM_SRCS) $(SIM_CORE)) $(call archives,fs/mount/past)
+$(BUILD)/sim-mutants: $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(SIM_SRCS) $(SIM_CORE)) $(call archives,fs/mount/trash/past)
 	@echo "  LD    $@"
 	@$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 

@@ -3,7 +3,7 @@
 #ifndef VS_TESTS_SIM_SIM_UNDO_H
 #define VS_TESTS_SIM_SIM_UNDO_H
 
-#include "fs/mount/past/undo.h"
+#include "fs/mount/trash/past/undo.h"
 #include "meta/names/apply.h"
 #include "tests/sim/sim_world.h"
 

@@ -1,7 +1,7 @@
 /* names_rig: see the header. */
 #include "tests/support/names_rig.h"
 #include "fs/mount/inbox/parts.h"
-#include "fs/mount/jobs/trash_alarms.h"
+#include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/write/orphan.h"
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 #ifndef VS_TESTS_SUPPORT_TRASH_SNAPSHOT_RIG_H
 #define VS_TESTS_SUPPORT_TRASH_SNAPSHOT_RIG_H
 
-#include "fs/mount/snapshot/snapshot.h"
+#include "fs/mount/trash/snapshot/snapshot.h"
 #include "tests/support/trash_rig.h"
 
 #include <stdlib.h>

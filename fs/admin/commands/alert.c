@@ -1,5 +1,5 @@
 /* vstackfs alert test: has a running mount send a test alert to its receivers, and prints the
- * result of each (fs/mount/report/alert.h).
+ * result of each (fs/mount/alerts/alert.h).
  *
  * The mount is polled, so that a hung receiver keeps no file of it open. */
 #include "common/base/cleanup.h"

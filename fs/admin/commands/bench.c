@@ -5,8 +5,8 @@
  * no file and no mount is left. */
 #include "fs/admin/bench/run.h"
 #include "fs/admin/bench/stop.h"
-#include "fs/admin/cluster/cluster_mounts.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/up/cluster_mounts.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* cli: finds a command in the table, parses its arguments and runs it. */
 #include "fs/admin/commands/cli.h"
 #include "common/base/assert.h"
-#include "fs/admin/setup/config_dir.h"
+#include "fs/admin/host/config_dir.h"
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>

@@ -1,11 +1,11 @@
 /* commands: the table from which the commands of vstackfs are parsed, run and documented. The
  * options that a row lists are defined in fs/admin/support/options.c. */
-#include "fs/admin/cluster/admin_commands.h"
-#include "fs/admin/cluster/cluster_tls.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/plan.h"
-#include "fs/admin/commands/recover.h"
-#include "fs/mount/daemon/mount_options.h"
+#include "fs/admin/machines/admin_commands.h"
+#include "fs/admin/recover/recover.h"
+#include "fs/admin/up/cluster_tls.h"
+#include "fs/daemon/mount_options.h"
 
 #define CHECK_CODES(three)                                                                         \
     "Exit status:\n0\tNo problems.\n1\tThe check could not run; the reason is on standard "        \

@@ -5,10 +5,10 @@
 #include "common/base/clock.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/copy/mirror.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/trash.h"
+#include "fs/admin/mirror/mirror.h"
 #include "fs/admin/terminal/lines.h"
 #include "meta/report/tolerance_report.h"
 #include <inttypes.h>

@@ -34,7 +34,7 @@
 
 #define FILE_BYTES_MAX      (1u << 20)
 #define DESCRIPTORS_MIN     4096
-#define READ_AHEAD_KB       384 /* what a mount of root sets (fs/mount/daemon/mount.h) */
+#define READ_AHEAD_KB       384 /* what a mount of root sets (fs/daemon/mount.h) */
 #define DATA_FREE_BYTES_MIN (UINT64_C(1) << 30)
 #define CLOCK_DIFFERENCE_S  2                     /* answers tell whole seconds */
 #define STATUS_LATE_NS      (1400 * VS_NS_PER_MS) /* less than the wait for a hung member */

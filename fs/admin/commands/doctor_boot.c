@@ -2,9 +2,9 @@
  * order in which they start. Without systemd, the checks of units find nothing. */
 #include "common/os/mount_table.h"
 #include "fs/admin/commands/doctor_impl.h"
-#include "fs/admin/setup/local.h"
-#include "fs/admin/setup/settings_check.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/host/settings_check.h"
+#include "fs/admin/host/units.h"
+#include "fs/admin/machines/local.h"
 #include "fs/admin/standalone/standalone.h"
 #include "fs/mount/point/mount_unit.h"
 #include <glob.h>

@@ -6,10 +6,10 @@
  * already. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "fs/admin/cluster/cluster_mounts.h"
-#include "fs/admin/cluster/cluster_run.h"
-#include "fs/admin/cluster/daemon.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/up/cluster_mounts.h"
+#include "fs/admin/up/cluster_run.h"
+#include "fs/admin/up/daemon.h"
 #include "fs/mount/point/mount_point.h"
 #include <signal.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * The mount only acts as if it were so (fs/mount/report/drill.h): nothing stored is changed, and
  * the drill ends with this process, however that ends. With --real, nodes of a local cluster and
  * one replica of its metadata are really killed, frozen and started again
- * (fs/admin/cluster/drill_real.h). What is not given is drawn by the seed.
+ * (fs/admin/up/drill_real.h). What is not given is drawn by the seed.
  *
  * Exit code 0: passed; CLI_DEGRADED: a picture stood still, or a read failed; 1: the drill did not
  * take place, and one sentence on stderr says why. */
@@ -15,8 +15,8 @@
 #include "common/os/min_timeout.h"
 #include "fs/admin/bench/run.h"
 #include "fs/admin/bench/stop.h"
-#include "fs/admin/cluster/drill_real.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/up/drill_real.h"
 #include <fcntl.h>
 #include <fts.h>
 #include <stdio.h>

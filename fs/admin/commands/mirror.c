@@ -1,5 +1,5 @@
-/* vstackfs mirror SOURCE DEST: runs fs/admin/copy/mirror.h, and prints its result. */
-#include "fs/admin/copy/mirror.h"
+/* vstackfs mirror SOURCE DEST: runs fs/admin/mirror/mirror.h, and prints its result. */
+#include "fs/admin/mirror/mirror.h"
 #include "common/base/cleanup.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"

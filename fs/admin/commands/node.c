@@ -1,16 +1,16 @@
 /* vstackfs node: changes the nodes of a mount or, with --cluster, of a cluster
- * (fs/admin/cluster/node_cluster.h), and injects faults (docs/API.md, "Fault injection"). */
+ * (fs/admin/up/node_cluster.h), and injects faults (docs/API.md, "Fault injection"). */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
-#include "fs/admin/cluster/node_cluster.h"
-#include "fs/admin/cluster/node_faults.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
 #include "fs/admin/disks/choice.h"
 #include "fs/admin/disks/operand.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/host/units.h"
 #include "fs/admin/support/shown.h"
+#include "fs/admin/up/node_cluster.h"
+#include "fs/admin/up/node_faults.h"
 #include "fs/mount/start/store.h"
 #include "node/directory/node_dir.h"
 #include "node/remote/wire.h"

@@ -1,8 +1,8 @@
 /* vstackfs restart [MOUNT]: replaces the worker of a mount by the installed program, without
- * unmounting (fs/mount/daemon/supervisor.h). */
+ * unmounting (fs/daemon/supervisor.h). */
 #include "common/base/cleanup.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/mount/daemon/restart_socket.h"
+#include "fs/daemon/restart_socket.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
 #include <errno.h>

@@ -3,8 +3,8 @@
  * metadata. */
 #include "meta/rescue/restore.h"
 #include "common/base/cleanup.h"
-#include "fs/admin/commands/aside.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/recover/aside.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -9,7 +9,7 @@
 #include "common/base/hex.h"
 #include "common/os/text_file.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/copy/mirror_check.h"
+#include "fs/admin/mirror/mirror_check.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>

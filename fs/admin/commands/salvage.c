@@ -1,9 +1,9 @@
 /* vstackfs salvage --from DIR [--from DIR ...] --into DIR: rebuilds the metadata from the stores
  * alone (meta/rescue/salvage.h). The exit code is 0 if nothing is lost. */
 #include "meta/rescue/salvage.h"
-#include "fs/admin/commands/aside.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/commands/salvage_view.h"
+#include "fs/admin/recover/aside.h"
+#include "fs/admin/recover/salvage_view.h"
 #include "meta/rescue/wake.h"
 #include <stdio.h>
 #include <string.h>

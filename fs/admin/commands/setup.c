@@ -1,13 +1,13 @@
-/* vstackfs setup, invite, join and agent: a cluster on several machines (fs/admin/setup), or
+/* vstackfs setup, invite, join and agent: a cluster on several machines (fs/admin/machines), or
  * one machine by itself (fs/admin/standalone). */
-#include "fs/admin/setup/setup.h"
+#include "fs/admin/machines/setup.h"
 #include "common/base/cleanup.h"
 #include "common/cluster/x509.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/disks/operand.h"
-#include "fs/admin/setup/agent.h"
-#include "fs/admin/setup/enroll.h"
-#include "fs/admin/setup/local.h"
+#include "fs/admin/machines/agent.h"
+#include "fs/admin/machines/enroll.h"
+#include "fs/admin/machines/local.h"
 #include "fs/admin/standalone/standalone.h"
 #include <stdio.h>
 #include <string.h>

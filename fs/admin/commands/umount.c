@@ -4,9 +4,9 @@
  * mount bound keeps the session alive, so the process is then stopped with SIGTERM. */
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
-#include "fs/admin/cluster/daemon.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/mount/jobs/meta_copy.h"
+#include "fs/admin/up/daemon.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/point/mount_copy.h"
 #include <errno.h>
 #include <fcntl.h>

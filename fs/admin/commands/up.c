@@ -5,9 +5,9 @@
  * sentence on stderr says why. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "fs/admin/cluster/cluster_mounts.h"
-#include "fs/admin/cluster/cluster_run.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/up/cluster_mounts.h"
+#include "fs/admin/up/cluster_run.h"
 #include "fs/mount/point/mount_point.h"
 #include <stdio.h>
 #include <string.h>

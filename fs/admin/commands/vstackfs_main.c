@@ -7,21 +7,21 @@
  *   vstackfs --print-options ...     prints the options of a mount in one form, for its unit
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
- *   vstackfs --guard MNT       child that aborts a mount's connection (fs/mount/daemon/guard.h)
- *   vstackfs --page MNT ...    child that serves the web page (fs/mount/daemon/web.h)
- *   vstackfs --worker FD ...   child that serves a mount (fs/mount/daemon/supervisor.h)
+ *   vstackfs --guard MNT       child that aborts a mount's connection (fs/daemon/guard.h)
+ *   vstackfs --page MNT ...    child that serves the web page (fs/web/process/web.h)
+ *   vstackfs --worker FD ...   child that serves a mount (fs/daemon/supervisor.h)
  *
  * The last five are started by a mount, not by people. */
 #include "common/os/usage.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/setup/settings_check.h"
-#include "fs/mount/daemon/guard.h"
-#include "fs/mount/daemon/link.h"
-#include "fs/mount/daemon/mount.h"
-#include "fs/mount/daemon/mount_options.h"
-#include "fs/mount/daemon/web.h"
-#include "fs/mount/daemon/worker.h"
+#include "fs/admin/host/settings_check.h"
+#include "fs/daemon/guard.h"
+#include "fs/daemon/link.h"
+#include "fs/daemon/mount.h"
+#include "fs/daemon/mount_options.h"
+#include "fs/daemon/worker.h"
 #include "fs/mount/inode/announce_child.h"
+#include "fs/web/process/web.h"
 #include "ingest/cut/cutter.h"
 #include <string.h>
 

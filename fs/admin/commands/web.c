@@ -1,8 +1,8 @@
 /* vstackfs web MNT --listen HOST:PORT: serves the web page of a mount until the mount ends. With
- * --cluster FILE it makes a mount of that cluster for the page alone (fs/mount/daemon/web_mount.c).
+ * --cluster FILE it makes a mount of that cluster for the page alone (fs/web/process/web_mount.c).
  * vstackfs web-user and web-link: who may use a page, by the file of its users. vstackfs web-cert:
  * its certificate. */
-#include "fs/mount/daemon/web.h"
+#include "fs/web/process/web.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"

@@ -74,7 +74,7 @@ enum copy_event {
 struct copy {
     /* Set by the caller. The callbacks run under `lock`. */
     bool is_import, deletes_source;
-    bool is_mirror;         /* see fs/admin/copy/mirror.h */
+    bool is_mirror;         /* see fs/admin/mirror/mirror.h */
     bool is_restore;        /* an import of only what a mirror has made */
     bool is_forced;         /* Go on when deleting frees no space. */
     bool must_survive_disk; /* see copy_library_check_redundancy() */

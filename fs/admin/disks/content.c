@@ -6,7 +6,7 @@
 #include "fs/admin/copy/mirror_staged.h"
 #include "fs/admin/disks/blank.h"
 #include "fs/admin/disks/format.h"
-#include "fs/admin/setup/program.h"
+#include "fs/admin/host/program.h"
 #include "meta/rescue/node_search.h"
 #include "node/directory/node_dir.h"
 #include "node/disk/format.h"

@@ -5,7 +5,7 @@
 #include "common/os/text_file.h"
 #include "fs/admin/disks/blank.h"
 #include "fs/admin/disks/layout.h"
-#include "fs/admin/setup/config_dir.h"
+#include "fs/admin/host/config_dir.h"
 #include <linux/blkpg.h>
 #include <string.h>
 #include <sys/ioctl.h>

@@ -2,8 +2,8 @@
 #include "fs/admin/disks/fstab.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
-#include "fs/admin/setup/program.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/host/program.h"
+#include "fs/admin/host/units.h"
 #include "fs/admin/support/command.h"
 #include <stdio.h>
 #include <string.h>

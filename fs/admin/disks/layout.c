@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/codec.h"
 #include "fs/admin/disks/blank.h"
-#include "fs/admin/setup/program.h"
+#include "fs/admin/host/program.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

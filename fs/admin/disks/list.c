@@ -2,7 +2,7 @@
 #include "fs/admin/disks/list.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/disks/content.h"
-#include "fs/admin/setup/program.h"
+#include "fs/admin/host/program.h"
 #include "fs/admin/support/command.h"
 #include "node/drive/smart.h"
 #include <ctype.h>

@@ -4,7 +4,7 @@
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "fs/admin/disks/prepare.h"
-#include "fs/admin/setup/config_dir.h"
+#include "fs/admin/host/config_dir.h"
 #include "fs/admin/support/command.h"
 #include <fcntl.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/disks/choice.h"
 #include "fs/admin/disks/prepare.h"
-#include "fs/admin/setup/config_dir.h"
+#include "fs/admin/host/config_dir.h"
 #include "fs/admin/support/command.h"
 #include "fs/admin/support/question.h"
 #include <stdio.h>

@@ -9,8 +9,8 @@
 #include "fs/admin/disks/format.h"
 #include "fs/admin/disks/fstab.h"
 #include "fs/admin/disks/layout.h"
-#include "fs/admin/setup/program.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/host/program.h"
+#include "fs/admin/host/units.h"
 #include "fs/admin/support/command.h"
 #include "fs/mount/start/path.h"
 #include <fcntl.h>

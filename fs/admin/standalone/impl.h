@@ -3,8 +3,8 @@
 #define VS_FS_ADMIN_STANDALONE_IMPL_H
 
 #include "fs/admin/disks/list.h"
-#include "fs/admin/setup/program.h"
-#include "fs/admin/setup/units.h"
+#include "fs/admin/host/program.h"
+#include "fs/admin/host/units.h"
 #include "fs/admin/standalone/standalone.h"
 #include "fs/admin/support/question.h"
 

@@ -6,7 +6,7 @@
 #include "common/os/secret_input.h"
 #include "common/text/edited_file.h"
 #include "fs/admin/standalone/impl.h"
-#include "fs/mount/report/alert_send.h"
+#include "fs/mount/alerts/alert_send.h"
 #include "fs/web/users.h"
 #include <pwd.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  *
  * The options name no disks, because the library records them. With --existing, the unit can never
  * create a library on the system disk. */
-#include "fs/admin/setup/unit_options.h"
+#include "fs/admin/host/unit_options.h"
 #include "fs/admin/standalone/impl.h"
 #include <stdio.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #ifndef VS_FS_ADMIN_STANDALONE_OWN_FILE_H
 #define VS_FS_ADMIN_STANDALONE_OWN_FILE_H
 
-#include "fs/admin/setup/config_dir.h"
+#include "fs/admin/host/config_dir.h"
 
 #define OWN_FILE_BYTES 4096
 

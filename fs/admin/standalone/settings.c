@@ -6,8 +6,8 @@
 #include "fs/admin/disks/choice.h"
 #include "fs/admin/disks/prepare.h"
 #include "fs/admin/standalone/impl.h"
+#include "fs/mount/alerts/alert_send.h"
 #include "fs/mount/point/mount_unit.h"
-#include "fs/mount/report/alert_send.h"
 #include "node/drive/smart.h"
 #include <fcntl.h>
 #include <stdio.h>

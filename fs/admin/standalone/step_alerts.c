@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
 #include "fs/admin/standalone/impl.h"
-#include "fs/mount/report/alert_send.h"
+#include "fs/mount/alerts/alert_send.h"
 #include <string.h>
 
 const char *alerts_url_file(char ret[MACHINE_PATH_BYTES])

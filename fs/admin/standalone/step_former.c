@@ -1,5 +1,5 @@
 /* step_former: gives a new machine the settings of the one whose library `recover` has rebuilt
- * (fs/admin/setup/machine_record.h).
+ * (fs/admin/host/machine_record.h).
  *
  * The record comes from the disks, so each value is checked, and the plan shows it. Nothing that
  * this machine has already is replaced. What cannot be applied is named in the plan. */
@@ -7,7 +7,7 @@
 #include "common/base/rand.h"
 #include "common/os/dir.h"
 #include "common/os/text_file.h"
-#include "fs/admin/setup/machine_record.h"
+#include "fs/admin/host/machine_record.h"
 #include "fs/admin/standalone/impl.h"
 #include "fs/web/users.h"
 #include <fcntl.h>

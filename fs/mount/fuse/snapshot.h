@@ -1,12 +1,12 @@
-/* snapshot: the calls on nodes below `.vstack/snapshots` (fs/mount/snapshot/snapshot.h), to which
- * the other callbacks pass them. Reads and closes are those of any file.
+/* snapshot: the calls on nodes below `.vstack/snapshots` (fs/mount/trash/snapshot/snapshot.h), to
+ * which the other callbacks pass them. Reads and closes are those of any file.
  *
  * One session per process. Threads: any. */
 #ifndef VS_FS_MOUNT_FUSE_SNAPSHOT_H
 #define VS_FS_MOUNT_FUSE_SNAPSHOT_H
 
 #include "fs/mount/fuse/reply.h"
-#include "fs/mount/snapshot/snapshot.h"
+#include "fs/mount/trash/snapshot/snapshot.h"
 
 /* The first call reads the log of the trash, so they stay out of the pools of players and status.
  */

@@ -1,4 +1,4 @@
-/* takeover: passes a FUSE session from one worker to the next (fs/mount/daemon/supervisor.h).
+/* takeover: passes a FUSE session from one worker to the next (fs/daemon/supervisor.h).
  *
  * A planned restart is a crash at a moment when nothing is lost: no request is in progress, and all
  * acknowledged bytes are committed. So the next worker starts the same way in both cases. It

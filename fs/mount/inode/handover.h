@@ -1,4 +1,4 @@
-/* handover: the state of a mount that outlives its worker process (fs/mount/daemon/supervisor.h).
+/* handover: the state of a mount that outlives its worker process (fs/daemon/supervisor.h).
  *
  * It is a memory file (memfd) that the supervisor holds and each worker maps. The worker keeps one
  * record in it for each inode object, open handle, alias and change of a name in progress. The next

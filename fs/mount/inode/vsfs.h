@@ -1,5 +1,5 @@
 /* vsfs: the struct of a mount, which all file-system operations use. fs/mount/start/vsfs_start.c
- * and fs/mount/daemon/mount.c fill it.
+ * and fs/daemon/mount.c fill it.
  *
  * Threads and their work:
  *   FUSE loop threads   decode requests, append written bytes, start reads; never wait for a disk
@@ -86,7 +86,7 @@ struct vsfs {
     struct inode_table *inodes;
     struct provisional *provisional;
     struct inbox *inbox;
-    struct alerts *alerts; /* owned by fs/mount/daemon/mount.c */
+    struct alerts *alerts; /* owned by fs/daemon/mount.c */
     struct media_worker *media;
     struct repacker *repacker;       /* stores fragmented files again; may be NULL */
     struct checkpoints *checkpoints; /* commits open files periodically; may be NULL */

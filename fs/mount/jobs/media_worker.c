@@ -8,8 +8,8 @@
 #include "fs/mount/jobs/media_map.h"
 #include "fs/mount/jobs/probe_cache.h"
 #include "fs/mount/jobs/probe_chunk.h"
-#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "meta/fence/id_fence.h"
 #include "meta/names/read_section.h"
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "common/os/min_timeout.h"
 #include "common/os/worker.h"
 #include "fs/mount/jobs/media_worker.h"
-#include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "meta/gc/collect.h"
 
 /* Periodic workers do not wake each other. In the second round they see the results of the first,

@@ -8,10 +8,10 @@
 
 #include "common/base/err.h"
 #include "common/os/conf.h"
+#include "fs/mount/alerts/alert.h"
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/options/mount_flags.h"
 #include "fs/mount/point/mount_point.h"
-#include "fs/mount/report/alert.h"
 #include "node/s3/place.h"
 
 /* mount_options_parse() makes the paths absolute. A text that was not given is NULL; the others

@@ -12,9 +12,9 @@
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/inode/notify.h"
-#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
-#include "fs/mount/snapshot/snapshot.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
+#include "fs/mount/trash/snapshot/snapshot.h"
 #include "fs/mount/write/orphan.h"
 #include "meta/model/feed_change.h"
 

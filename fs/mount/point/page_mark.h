@@ -1,6 +1,6 @@
 /* page_mark: lets a mount recognize the confined web server, which has the uid of root or of the
  * mount's owner. Commands such as `backup` make the mount write to any path, and would lead out of
- * the server's sandbox (fs/confine/sandbox.h).
+ * the server's sandbox (fs/web/sandbox/sandbox.h).
  *
  * The mark is a value of RLIMIT_LOCKS, which has had no effect since Linux 2.4.25, and which the
  * sandbox does not let the server change. A process outside the mount's PID namespace has none.

@@ -6,7 +6,7 @@
 
 /* The kernel's read-ahead for a program that reads 32 KiB at a time, as libavformat does: the first
  * request has 64 KiB, and each further one twice as much as the one before, up to 384 KiB
- * (fs/mount/daemon/mount.h). A request is sent when the program reaches the one before it. */
+ * (fs/daemon/mount.h). A request is sent when the program reaches the one before it. */
 #define KERNEL_STEP_BYTES    (32u << 10)
 #define KERNEL_REQUEST_BYTES (64u << 10)
 #define KERNEL_REQUEST_MAX   (384u << 10)

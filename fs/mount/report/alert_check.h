@@ -1,10 +1,10 @@
-/* alert_check: gets the status of a mount in the form that fs/mount/report/alert.h compares.
+/* alert_check: gets the status of a mount in the form that fs/mount/alerts/alert.h compares.
  *
  * Threads: as for status_json(). */
 #ifndef VS_FS_MOUNT_REPORT_ALERT_CHECK_H
 #define VS_FS_MOUNT_REPORT_ALERT_CHECK_H
 
-#include "fs/mount/report/alert.h"
+#include "fs/mount/alerts/alert.h"
 
 /* Its argument is a struct vsfs. */
 alert_check_fn alert_check_mount;

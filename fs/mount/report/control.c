@@ -25,7 +25,7 @@
  *                  "was" and "keys" the second text replaces the first one; "on_nodes" in the
  *                  response says whether the nodes have the slots
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see
- * fs/mount/report/alert.h
+ * fs/mount/alerts/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
  *                  {"command":"run-workers"}: see fs/mount/jobs/run_workers.h
  * Only root and the owner of the mount may open `control`. */
@@ -34,11 +34,11 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 #include "common/base/log.h"
+#include "fs/mount/alerts/alert.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
-#include "fs/mount/jobs/meta_copy.h"
 #include "fs/mount/jobs/run_workers.h"
-#include "fs/mount/report/alert.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
 #include "fs/mount/report/control_gc.h"

@@ -12,7 +12,7 @@
 #include "common/base/buf.h"
 #include "fs/mount/inode/vsfs.h"
 #include "fs/mount/report/control_text.h"
-#include "fs/mount/snapshot/snapshot.h"
+#include "fs/mount/trash/snapshot/snapshot.h"
 #include "fs/mount/trash/trash.h"
 #include "meta/model/types.h"
 #include <pthread.h>

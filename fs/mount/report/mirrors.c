@@ -1,8 +1,8 @@
 /* mirrors: see the header. */
 #include "fs/mount/report/mirrors.h"
 #include "common/base/cleanup.h"
-#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/report/xattrs.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/tree/file_info.h"
 #include <inttypes.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inbox/rules.h"
 #include "fs/mount/inode/inode_table.h"
-#include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/read/completeness.h"
 #include "fs/mount/write/partial.h"
 #include "meta/inventory/census_keeper.h"

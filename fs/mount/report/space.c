@@ -1,7 +1,7 @@
 /* space: adds up the room of the stores. */
 #include "fs/mount/report/space.h"
 #include "common/base/cleanup.h"
-#include "fs/mount/report/alert.h"
+#include "fs/mount/alerts/alert.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"

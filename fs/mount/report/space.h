@@ -21,7 +21,7 @@
  *   schemes, layout, configured_scheme  see fs/mount/report/schemes.h
  *   removed_chunks  chunks of removed and replaced files that are still stored
  *   days_left       until no space is left, at the recent rate; missing if that is unknown
- *   warning         a sentence, if space is low (fs/mount/report/space_watch.h)
+ *   warning         a sentence, if space is low (fs/mount/alerts/space_watch.h)
  *   brake           why they are not being deleted; missing if they are */
 struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
                            const struct form_sums *forms);

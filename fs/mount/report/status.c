@@ -1,11 +1,11 @@
 /* status: makes the report on the state of a mount. */
 #include "fs/mount/report/status.h"
 #include "common/base/disk_json.h"
-#include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/alerts/alert.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
 #include "fs/mount/read/read_ahead.h"
-#include "fs/mount/report/alert.h"
 #include "fs/mount/report/evidence.h"
 #include "fs/mount/report/schemes.h"
 #include "fs/mount/start/cluster.h"

@@ -1,8 +1,9 @@
 /* apply: makes the changes of a plan, and invalidates what the kernel and this mount have cached.
  *
- * Happy path: the entries of one level (fs/mount/past/action.h) are sent in batches, which the
- * journal syncs together. Failure: the rules refuse an entry whose file has changed, and so those
- * that depend on it. If content has left the trash since the plan, nothing more is removed. */
+ * Happy path: the entries of one level (fs/mount/trash/past/action.h) are sent in batches, which
+ * the journal syncs together. Failure: the rules refuse an entry whose file has changed, and so
+ * those that depend on it. If content has left the trash since the plan, nothing more is removed.
+ */
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"

@@ -3,7 +3,7 @@
  * Happy path: no action concerns such a file. Otherwise the question is repeated for a moment,
  * because the kernel reports the last close of a file after close(2) has returned. Failure: if a
  * mount does not respond, files whose last commit was not made by a close count as open. */
-#include "fs/mount/jobs/open_writers.h"
+#include "fs/mount/trash/keeper/open_writers.h"
 #include "fs/mount/trash/plan.h"
 #include <errno.h>
 #include <sys/stat.h>

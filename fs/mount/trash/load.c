@@ -6,7 +6,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/list.h"
-#include "fs/mount/past/scope.h"
+#include "fs/mount/trash/past/scope.h"
 #include "fs/mount/trash/plan.h"
 #include "meta/model/record.h"
 #include <limits.h>

@@ -3,7 +3,7 @@
 #include "fs/mount/trash/plan.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
-#include "fs/mount/snapshot/reach.h"
+#include "fs/mount/trash/snapshot/reach.h"
 #include "fs/mount/tree/file_acl.h"
 #include <search.h>
 #include <stdio.h>

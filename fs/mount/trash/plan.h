@@ -4,7 +4,7 @@
 #ifndef VS_FS_MOUNT_TRASH_PLAN_H
 #define VS_FS_MOUNT_TRASH_PLAN_H
 
-#include "fs/mount/past/action.h"
+#include "fs/mount/trash/past/action.h"
 #include "fs/mount/trash/trash.h"
 
 /* A directory, which may be in the trash. */

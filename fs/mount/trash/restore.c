@@ -7,7 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
-#include "fs/mount/jobs/trash_alarms.h"
+#include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/plan.h"
 #include "fs/mount/tree/file_acl.h"
 #include "meta/model/name.h"

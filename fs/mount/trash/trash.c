@@ -3,10 +3,10 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
-#include "fs/mount/jobs/trash_alarms.h"
-#include "fs/mount/jobs/trash_keeper.h"
-#include "fs/mount/snapshot/names.h"
+#include "fs/mount/trash/keeper/trash_alarms.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/trash/plan.h"
+#include "fs/mount/trash/snapshot/names.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -1,6 +1,6 @@
-/* undo: gives the planner of an undo (fs/mount/past/undo.h) the present state of the library, and
- * the permissions of its user. */
-#include "fs/mount/past/undo.h"
+/* undo: gives the planner of an undo (fs/mount/trash/past/undo.h) the present state of the library,
+ * and the permissions of its user. */
+#include "fs/mount/trash/past/undo.h"
 #include "common/base/list.h"
 #include "fs/mount/trash/plan.h"
 #include "meta/model/acl.h"

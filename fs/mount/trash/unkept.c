@@ -1,9 +1,9 @@
 /* unkept: reports the files that an undo cannot return to their earlier content, because they have
- * changed without a version (fs/mount/snapshot/unkept.h).
+ * changed without a version (fs/mount/trash/snapshot/unkept.h).
  *
  * The log need not have any record of such a file since TIME, so this walks PATH. It does so after
  * the undo, when the files are back in their places. */
-#include "fs/mount/snapshot/unkept.h"
+#include "fs/mount/trash/snapshot/unkept.h"
 #include "fs/mount/trash/plan.h"
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* admission: computes the free space in two steps of rising cost, and renews the credit. */
 #include "fs/mount/write/admission.h"
-#include "fs/mount/jobs/trash_keeper.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/write/statfs.h"
 #include "ingest/put/backlog.h"
 #include "meta/client/trash_read.h"

@@ -1,7 +1,7 @@
 /* history: see the header. */
 #include "fs/mount/write/history.h"
-#include "fs/mount/jobs/seal.h"
 #include "fs/mount/read/content.h"
+#include "fs/mount/trash/keeper/seal.h"
 #include "meta/client/trash_read.h"
 
 #define MINUTE_S     60

@@ -1,8 +1,8 @@
 /* history: fits a commit into the snapshots that may have been read while its file was open.
  *
- * It keeps the version that a seal (fs/mount/jobs/seal.h) has promised to `now`. And although its
- * entry has the time of the last write, it stays out of the snapshots of the minutes that have
- * begun since.
+ * It keeps the version that a seal (fs/mount/trash/keeper/seal.h) has promised to `now`. And
+ * although its entry has the time of the last write, it stays out of the snapshots of the minutes
+ * that have begun since.
  *
  * Threads: only the owner of the write state. */
 #ifndef VS_FS_MOUNT_WRITE_HISTORY_H

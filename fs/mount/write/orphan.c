@@ -11,8 +11,8 @@
 #include "common/base/log.h"
 #include "fs/mount/inode/handover.h"
 #include "fs/mount/inode/inode_table.h"
-#include "fs/mount/jobs/trash_keeper.h"
 #include "fs/mount/read/held.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/write/wfile.h"
 #include <stdlib.h>
 #include <sys/stat.h>

@@ -4,7 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/worker.h"
-#include "fs/mount/jobs/trash_keeper.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/write/parts.h"
 #include "fs/mount/write/repack.h"
 #include "meta/client/tree_walk.h"

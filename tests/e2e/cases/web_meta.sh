@@ -15,7 +15,7 @@ meta_start() {
     meta=$!
     page_await
 }
-# A new process serves the page: $page. $keeper cleans up behind it (fs/mount/daemon/web_mount.c).
+# A new process serves the page: $page. $keeper cleans up behind it (fs/web/process/web_mount.c).
 page_await() {
     await "$PATIENCE_S" has_new_page "${page:-}"
     port=$(curl -sf "$url/health" | jq .web_port)

@@ -2,7 +2,7 @@
  * never believed; what cannot be salvaged makes nothing. */
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "fs/mount/jobs/meta_copy.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/start/vsfs_start.h"
 #include "ingest/cut/cutter.h"
 #include "meta/rescue/backup.h"

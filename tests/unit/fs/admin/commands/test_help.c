@@ -1,6 +1,6 @@
 /* Walks the tables: every command is documented, and its examples parse. */
 #include "common/os/usage.h"
-#include "fs/mount/daemon/mount_options.h"
+#include "fs/daemon/mount_options.h"
 #include "meta/daemon/options.h"
 #include "node/daemon/options.h"
 #include "tests/support/cli_rig.h"

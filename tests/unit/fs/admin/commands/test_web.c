@@ -1,6 +1,6 @@
 /* vstackfs web, and the page of a mount: what is refused. Both at work:
  * tests/e2e/cases/web_routes.sh. */
-#include "fs/mount/daemon/web.h"
+#include "fs/web/process/web.h"
 #include "tests/support/cli_rig.h"
 #include <errno.h>
 #include <fcntl.h>

@@ -1,0 +1,191 @@
+/* mirror: keeps a directory equal to a directory of a library, with the parts of the copy engine.
+ * docs/reference/COPYING.md states its guarantees.
+ *
+ * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
+ * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:
+ * new content goes to a free path, or waits in a staging directory. Only then, and only without an
+ * error or a hold, does it rename, replace and delete. Failure: the next run continues, and finds
+ * the staged files by their identity.
+ *
+ * Threads: the caller's. */
+#ifndef VS_FS_ADMIN_MIRROR_MIRROR_H
+#define VS_FS_ADMIN_MIRROR_MIRROR_H
+
+#include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/mirror_freeze.h"
+#include "fs/admin/copy/mirror_paths.h"
+#include "fs/admin/copy/mirror_rules.h"
+
+#define MIRROR_NEVER             INT64_MAX
+#define MIRROR_OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
+#define MIRROR_KEEP_S_UNKNOWN    (INT64_C(40000) * 86400) /* more than --keep accepts */
+#define MIRROR_TRASH_HOLD_TEXT   "the library has a trash hold; see vstackfs trash ls"
+
+enum mirror_event {
+    MIRROR_FAILED,
+    MIRROR_BUSY,    /* It changed during the run. Its earlier copy stays. */
+    MIRROR_FOREIGN, /* It is not the mirror's own (enum mirror_claim), and stays. */
+    MIRROR_DAMAGED, /* The copy differed from the unchanged source. */
+    MIRROR_EXPIRED, /* The kept files of one run were deleted. */
+    MIRROR_PLANNED, /* A dry run would change this. */
+    MIRROR_EVENTS,
+};
+
+/* A file of the source, with all its names. */
+struct mirror_file {
+    char identity[MIRRORS_IDENTITY_BYTES];
+    bool has_copy, waits;           /* `waits`: one of its paths is still taken */
+    const struct copy_entry *found; /* its copy in the scan of the destination, or NULL */
+    const struct copy_entry *at;    /* a path that the copy has now; NULL: it is staged */
+};
+
+/* A name that the destination had at the start. */
+struct mirror_name {
+    const struct copy_entry *entry;
+    char identity[MIRRORS_IDENTITY_BYTES];
+    uint64_t inode; /* in the source */
+    enum mirror_claim claim;
+    bool has_origin, is_damaged;
+    bool is_settled; /* It stays, or is gone. Other own names are obsolete. */
+    bool is_gone;
+    struct mirror_file *owner; /* on the first link */
+    struct mirror_name *same_inode;
+    UT_hash_handle hh;
+};
+
+static inline bool mirror_name_counts_as_damaged(const struct mirror_name *n)
+{
+    return n->is_damaged && n->claim == MIRROR_CLAIM_OWN && !n->is_gone;
+}
+
+struct mirror {
+    /* Set by the caller, as is `source.is_stopped`. */
+    bool verifies, is_new, adopts, is_dry_run;
+    bool is_confirmed;       /* Ask no questions. */
+    bool is_keep_in_minutes; /* The user may have meant months. */
+    uint64_t bytes_per_s;
+    int64_t keep_s, overdue_s; /* 0: as in the last run */
+    void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
+
+    struct copy_root named; /* SOURCE as the user gave it, which is identified and recorded */
+    struct copy source;     /* Its source is the directory that is read. */
+    struct copy target; /* Its source is the destination; its library is that of the destination. */
+    struct mirror_mark mark;
+    struct mirror_settings settings;
+    struct mirror_paths paths; /* as of the start */
+    struct mirror_share share; /* of the copies that it reads */
+    uint64_t began_ms;         /* before its snapshot */
+    bool is_called_off;        /* by the user, or because another run is at work */
+    char snapshot[64];         /* that `source` reads, or "" */
+    bool has_lost_snapshot;
+    struct vs_json *record;
+    int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
+    char kept[64];          /* this run's directory for old files, below `state`, or "" */
+    const char *hold;       /* why nothing may be deleted, besides errors, or NULL */
+    struct mirror_freeze freeze;
+    uint64_t frozen;                      /* obsolete copies that stay for that */
+    struct mirror_file *files;            /* by the number of an entry of `source` */
+    struct mirror_name *names, *by_inode; /* the same for `target` */
+    uint64_t events[MIRROR_EVENTS], no_space;
+    uint64_t copied, written_bytes, renamed, removed, verified, expired, without_checksum;
+};
+
+/* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
+int mirror_open(struct mirror *m, const char *source, const char *destination);
+int mirror_run(struct mirror *m);
+void mirror_close(struct mirror *m);
+/* In place of mirror_open() and mirror_run(): check the mirror at `path` without its library. */
+int mirror_verify_alone(struct mirror *m, const char *path);
+/* Let the status of the library show a run that was "refused", has "failed" or found its disk
+ * "full". NULL takes that back. It concerns all disks that take turns at `destination`. */
+void mirror_record_failure(const char *source, const char *destination, const char *failure);
+/* Say how to get space on a full destination. */
+void mirror_advise_on_space(struct mirror *m);
+int mirror_forget(const char *source, const char *destination);
+
+/* ---- between the parts: mirror_record.c ---- */
+
+/* Whether `copy` has the type, size and modification time of `source`. */
+bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
+/* Return an object with the array "mirrors" of a library, if it has any. NULL: it is unreadable. */
+struct vs_json *mirror_records(const char *mount);
+/* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
+const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
+                                         const char *text);
+/* Make a record with the history of `old`, which may be NULL. */
+struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
+                                  const char *identity, const char *destination);
+/* A NULL `record` is removed. Returns the exit code. */
+int mirror_record_save(const char *mount, const char *id, const struct vs_json *record);
+/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
+ * exit code. */
+int mirror_record_begin(struct mirror *m, const struct vs_json *old);
+/* Save the number of copies that are known to be damaged, and the first of their paths. */
+int mirror_record_damage(struct mirror *m, uint64_t count);
+/* Save that the run has read its share of the copies. */
+int mirror_record_share(struct mirror *m);
+/* Save that the run was complete. */
+int mirror_complete(struct mirror *m);
+/* After a restore, let the library's next run take the mirror over. `keep_s` and `overdue_s` are as
+ * in struct mirror, for that run. */
+int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s);
+
+/* ---- mirror_open.c ---- */
+
+/* Return the path of the source from the root of its library. */
+const char *mirror_folder(const struct mirror *m);
+/* Set `hold`, or add to `freeze`, if the source gives a reason now. */
+void mirror_check_hold(struct mirror *m);
+
+/* ---- mirror.c ---- */
+
+bool mirror_may_delete(const struct mirror *m);
+bool mirror_is_obsolete(const struct mirror_name *n);
+void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n);
+
+/* ---- mirror_claim.c ---- */
+
+/* Allocate `files` and `names`, and decide the claim of each name. False: out of memory. */
+bool mirror_claim_names(struct mirror *m);
+/* Save the list of paths. Unless `is_final`, it also claims the names that the run may create. */
+int mirror_save_paths(const struct mirror *m, bool is_final);
+/* Return what the source has at this path, or NULL. */
+struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path);
+
+/* ---- mirror_preview.c ---- */
+
+void mirror_preview(struct mirror *m);
+
+/* ---- mirror_snapshot.c ---- */
+
+/* Point `source` to a snapshot of now, if the library has any. Returns the exit code. */
+int mirror_open_snapshot(struct mirror *m, const char *identity);
+/* Translate an error of reading the source. -EBUSY: the file was changed, and the trash does not
+ * record it; -ENODATA: its content has yielded; -ECANCELED: the whole snapshot is gone, and the run
+ * must end. */
+int mirror_snapshot_error(struct mirror *m, int error);
+
+/* ---- mirror_content.c ---- */
+
+void mirror_report(struct mirror *m, enum mirror_event event, const struct copy *side,
+                   const struct copy_entry *e, const char *text);
+/* Return the name of the destination with the path of `e`, or NULL. */
+struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
+int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */
+void mirror_fetch(struct mirror *m, struct copy_entry *file);
+
+/* ---- mirror_kept.c ---- */
+
+/* Move `name` in `dir` to the directory `path` among the kept files, or to a library's trash. */
+int mirror_retire(struct mirror *m, int dir, const char *name, const char *path);
+/* Apply `keep_s` to `settings`, with the warnings and the question that it needs. Returns the exit
+ * code. */
+int mirror_choose_keep(struct mirror *m);
+/* Note the time of this run in `settings`. `running_s` is that of the library; 0: unknown. */
+void mirror_observe_clock(struct mirror *m, uint64_t running_s);
+/* These two report their failures. */
+void mirror_retire_staged(struct mirror *m);
+void mirror_expire(struct mirror *m);
+
+#endif

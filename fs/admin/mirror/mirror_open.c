@@ -1,0 +1,313 @@
+/* mirror_open: checks that a source and a destination belong together, and begins a run.
+ *
+ * The library has a record of each mirror, and the destination a mark. Both count the runs, the
+ * record first, so a mark that is ahead shows that the library was restored to an earlier state. */
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/base/list.h"
+#include "common/base/rand.h"
+#include "fs/admin/copy/probe.h"
+#include "fs/admin/mirror/mirror.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/file.h>
+
+#define KEEP_S_DEFAULT (INT64_C(30) * 86400)
+
+const char *mirror_folder(const struct mirror *m)
+{
+    const char *below = m->named.path + strlen(m->source.library.mount);
+
+    return below + (*below == '/');
+}
+
+void mirror_check_hold(struct mirror *m)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(m->source.library.mount);
+    const struct vs_json *trash = vs_json_get(status, "trash");
+    char identity[MIRRORS_IDENTITY_BYTES];
+
+    if (trash == NULL || mirror_identity(m->named.fd, identity) < 0)
+        m->hold = "the library does not respond; see vstackfs status";
+    else if (cli_number(trash, "held_files") > 0 &&
+             mirror_freeze_add(&m->freeze, m->source.library.mount) < 0)
+        m->hold = MIRROR_TRASH_HOLD_TEXT;
+    else if (vs_json_get(status, "brake") != NULL)
+        m->hold = "the library has a deletion hold; see vstackfs gc";
+}
+
+/* ---- the pair ---- */
+
+/* Give an empty destination an id. */
+static int pair_new(struct mirror *m, const struct vs_json *records)
+{
+    const char *path = m->target.sources->path;
+    uint8_t random[MIRROR_ID_BYTES / 2];
+
+    if (!m->is_new && mirror_record_find(records, "destination", path) != NULL)
+        return cli_fail("%s: the mirror is not there; mount its disk, or use --new to start "
+                        "another copy",
+                        path);
+    if (copy_scan(&m->target) != 0)
+        return 1;
+    for (const struct copy_entry *e = m->target.first; e != NULL; e = e->next)
+        if (e->parent == NULL ? e->state == COPY_FAILED : strcmp(e->path, "lost+found") != 0)
+            return cli_fail("%s: it is neither a mirror nor empty; name an empty directory", path);
+    vs_rand_system(random, sizeof(random));
+    vs_hex(random, sizeof(random), m->mark.id);
+    /* A first run deletes nothing, so a script needs no --yes. */
+    return copy_confirm_system_disk(m->target.sources,
+                                    m->is_confirmed || m->is_dry_run || !cli_can_ask());
+}
+
+/* The disk changes hands only if its former library has not used it since the restore. */
+static bool was_restored_here(const struct mirror *m, const struct vs_json *record,
+                              const char *identity)
+{
+    uint64_t runs;
+
+    return vs_json_get_u64(record, "restored_runs", &runs) == 0 && runs == m->mark.runs &&
+           strcmp(cli_text(record, "source_identity"), identity) == 0;
+}
+
+static int pair_existing(const struct mirror *m, const struct vs_json *record, const char *identity)
+{
+    const char *path = m->target.sources->path, *source = m->named.path;
+
+    if (!m->adopts && strcmp(m->mark.source, identity) != 0)
+        return cli_fail("%s: it mirrors another library or directory than %s; to bring its files "
+                        "back, run vstackfs mirror --restore %s %s; to continue without them, use "
+                        "--adopt",
+                        path, source, path, source);
+    if (!m->adopts && m->mark.runs > cli_number(record, "runs"))
+        return cli_fail("%s: it is newer than %s, which was restored or has forgotten it; to bring "
+                        "back what is missing, run vstackfs mirror --restore %s %s; otherwise use "
+                        "--adopt",
+                        path, source, path, source);
+    return 0;
+}
+
+/* Version 1.0 has the settings only in the library's record. */
+static int load_settings(struct mirror *m, const struct vs_json *record)
+{
+    const int r = mirror_settings_read(m->root, &m->settings);
+
+    if (r < 0 && r != -ENODATA)
+        return cli_fail("%s: cannot read its settings: %s", m->target.sources->path, strerror(-r));
+    if (r == -ENODATA && vs_json_get(record, "keep_s") != NULL)
+        m->settings = (struct mirror_settings){
+            .keep_s = (int64_t)cli_number(record, "keep_s"),
+            .overdue_s = (int64_t)cli_number(record, "overdue_s"),
+            .clock.seen_s = (int64_t)cli_number(record, "completed_s"),
+        };
+    else if (r == -ENODATA)
+        m->settings = (struct mirror_settings){ .keep_s = m->mark.runs == 0 ? KEEP_S_DEFAULT
+                                                                            : MIRROR_KEEP_S_UNKNOWN,
+                                                .overdue_s = MIRROR_OVERDUE_S_DEFAULT };
+    /* A restore leaves its options to the next run. */
+    if (m->keep_s == 0)
+        m->keep_s = (int64_t)cli_number(record, "next_keep_s");
+    if (vs_json_get(record, "next_overdue_s") != NULL)
+        m->settings.overdue_s = (int64_t)cli_number(record, "next_overdue_s");
+    if (m->overdue_s != 0)
+        m->settings.overdue_s = m->overdue_s == MIRROR_NEVER ? 0 : m->overdue_s;
+    return 0;
+}
+
+/* Returns a descriptor. Nobody else may own it, because trees are deleted there. */
+static int open_private(const struct mirror *m, int parent, const char *name)
+{
+    VS_AUTO_FD int fd = -1;
+    struct stat st;
+
+    if (parent < 0)
+        return parent;
+    if (!m->is_dry_run && mkdirat(parent, name, 0700) < 0 && errno != EEXIST)
+        return -errno;
+    fd = copy_open_directory(parent, name, false);
+    if (fd < 0)
+        return fd;
+    if (fstat(fd, &st) < 0 || st.st_uid != geteuid())
+        return -EPERM;
+    return fcntl(fd, F_DUPFD_CLOEXEC, 0);
+}
+
+static int open_state(struct mirror *m)
+{
+    const char *path = m->target.sources->path;
+    int r;
+
+    if (!m->is_dry_run)
+        mirror_make_writable(m->root);
+    m->state = open_private(m, m->root, COPY_MIRROR_DIRECTORY);
+    m->stage = open_private(m, m->state, MIRROR_STAGED_NAME);
+    if (m->stage < 0 && !(m->is_dry_run && m->stage == -ENOENT))
+        return cli_fail("%s/" COPY_MIRROR_DIRECTORY ": %s; the mirror must be writable, and only "
+                        "its owner can update it",
+                        path, strerror(-m->stage));
+    m->paths.exists = m->adopts;
+    r = m->adopts ? 0 : mirror_paths_load(m->state, &m->paths);
+    if (r < 0)
+        return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s; --adopt rebuilds it, and deletes "
+                        "nothing",
+                        path, strerror(-r));
+    return 0;
+}
+
+/* The copies were made from another source, so none of them may count as deleted in this one. */
+static int give_up_claims(struct mirror *m)
+{
+    struct mirror_paths none = { 0 };
+    int r = mirror_staged_release(m->root, m->mark.id);
+
+    if (r == 0)
+        r = mirror_paths_save(&none, m->state);
+    if (r < 0)
+        return cli_fail("%s: cannot adopt it: %s", m->target.sources->path, strerror(-r));
+    return 0;
+}
+
+static int save_mark(const struct mirror *m)
+{
+    int r = mirror_mark_write(m->root, &m->mark);
+
+    if (r == 0)
+        r = mirror_settings_write(m->root, &m->settings);
+    if (r < 0)
+        return cli_fail("%s: %s; a mirror needs a writable file system with extended attributes, "
+                        "such as ext4",
+                        m->target.sources->path, strerror(-r));
+    return 0;
+}
+
+static int begin_run(struct mirror *m, const struct vs_json *record, const char *identity,
+                     bool is_first)
+{
+    if (m->adopts && !is_first && give_up_claims(m) != 0)
+        return 1;
+    memcpy(m->mark.source, identity, sizeof(m->mark.source));
+    if (is_first && save_mark(m) != 0) /* No record may name a mirror that has no mark. */
+        return 1;
+    if (m->mark.runs < cli_number(record, "runs"))
+        m->mark.runs = cli_number(record, "runs");
+    m->mark.runs++;
+    return mirror_record_begin(m, record) || save_mark(m);
+}
+
+static int pair(struct mirror *m, const char *identity)
+{
+    CLI_AUTO_JSON struct vs_json *records = mirror_records(m->source.library.mount);
+    const int r = mirror_mark_read(m->root, &m->mark);
+    const bool is_first = r == -ENODATA;
+    const struct vs_json *record;
+
+    if (r < 0 && !is_first)
+        return cli_fail("%s: %s", m->target.sources->path, strerror(-r));
+    if (records == NULL)
+        return cli_fail("%s: cannot read the list of its mirrors", m->named.path);
+    record = mirror_record_find(records, "id", m->mark.id);
+    if (record == NULL && vs_json_count(vs_json_get(records, "mirrors")) >= MIRRORS_MAX)
+        return cli_fail("%s: too many mirrors; use --forget on one", m->named.path);
+    if (was_restored_here(m, record, identity))
+        m->adopts = true;
+    if ((is_first ? pair_new(m, records) : pair_existing(m, record, identity)) != 0)
+        return 1;
+    if (load_settings(m, record) != 0 || open_state(m) != 0)
+        return 1;
+    mirror_observe_clock(m, cli_number(records, "running_s"));
+    m->is_called_off = mirror_choose_keep(m) != 0;
+    if (m->is_called_off)
+        return 1;
+    if (!m->is_dry_run && begin_run(m, record, identity, is_first) != 0)
+        return 1;
+    return is_first ? 0 : copy_scan(&m->target);
+}
+
+/* ---- the two sides ---- */
+
+static void on_source_event(struct copy *c, enum copy_event event, const char *path,
+                            const char *text)
+{
+    struct mirror *m = vs_container_of(c, struct mirror, source);
+
+    (void)event;
+    m->events[MIRROR_FAILED]++;
+    m->report(m, MIRROR_FAILED, path, text);
+}
+
+/* What cannot be scanned in the destination counts as foreign. */
+static void on_target_event(struct copy *c, enum copy_event event, const char *path,
+                            const char *text)
+{
+    (void)c, (void)event, (void)path, (void)text;
+}
+
+static int open_target(struct mirror *m, const char *identity)
+{
+    struct copy *t = &m->target;
+    const char *path = m->source.destinations->path;
+    char theirs[MIRRORS_IDENTITY_BYTES];
+    uint64_t bytes;
+
+    t->sources[t->source_count++] = m->source.destinations[0];
+    m->source.destination_count = 0;
+    m->root = t->sources->fd;
+    m->is_called_off = flock(m->root, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+    if (m->is_called_off)
+        return cli_fail("%s: another run is using it", path);
+    if (copy_probe_check_mirror(t->sources) != 0)
+        return 1;
+    if (mirror_identity(m->root, theirs) == 0) {
+        if (strncmp(theirs, identity, strcspn(identity, "-") + 1) == 0)
+            return cli_fail("%s: it is in the same library as the source", path);
+        if (copy_library_open(&t->library, path) != 0)
+            return 1;
+        if (copy_path_is_within(path + strlen(t->library.mount), "/inbox"))
+            return cli_fail("%s: the mount manages this directory; name another one", path);
+    }
+    if (copy_library_uses(&m->source.library, t->sources->pool, &bytes))
+        (void)cli_fail("warning: %s is on a disk of the library", path);
+    return 0;
+}
+
+int mirror_open(struct mirror *m, const char *source, const char *destination)
+{
+    char identity[MIRRORS_IDENTITY_BYTES];
+    int r;
+
+    m->named.fd = m->state = m->stage = -1;
+    m->source.is_mirror = true;
+    m->source.report = on_source_event;
+    m->target = (struct copy){ .is_mirror = true,
+                               .report = on_target_event,
+                               .is_stopped = m->source.is_stopped,
+                               .lock = PTHREAD_MUTEX_INITIALIZER };
+    if (copy_open_roots(&m->source, (const char *[]){ source, destination }, 2) != 0)
+        return 1;
+    m->named.path = strdup(m->source.sources->path);
+    m->named.fd = fcntl(m->source.sources->fd, F_DUPFD_CLOEXEC, 0);
+    r = m->named.path != NULL ? mirror_identity(m->named.fd, identity) : -ENOMEM;
+    if (r < 0)
+        return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
+    if (open_target(m, identity) != 0 || pair(m, identity) != 0)
+        return 1;
+    mirror_check_hold(m);
+    return mirror_open_snapshot(m, identity) || copy_scan(&m->source);
+}
+
+void mirror_close(struct mirror *m)
+{
+    HASH_CLEAR(hh, m->by_inode);
+    free(vs_take(&m->files));
+    free(vs_take(&m->names));
+    vs_json_free(vs_take(&m->record));
+    mirror_paths_close(&m->paths);
+    mirror_freeze_close(&m->freeze);
+    free(vs_take(&m->named.path));
+    vs_cleanup_fd(&m->named.fd);
+    vs_cleanup_fd(&m->stage);
+    vs_cleanup_fd(&m->state);
+    copy_close(&m->source);
+    copy_close(&m->target);
+}
