@@ -76,8 +76,8 @@ await "$PATIENCE_S" alerts_have mirror_overdue
 
 echo "== the damaged copies of a mirror of the whole library"
 echo text >"$private/SECRET-copied.txt"
-record=$(jq -cn --arg path "${private#"$MNT"/}/SECRET-copied.txt" \
-    '{source: "", source_identity: "", destination: "/usb", runs: 1, created_s: now | floor, damaged: 1, damaged_files: [$path]}')
+record=$(jq -cn --arg path "${private#"$MNT"/}/SECRET-copied.txt" --arg root "$(vattr "$MNT" identity)" \
+    '{source: "", source_identity: $root, destination: "/usb", runs: 1, created_s: (now | floor), damaged: 1, damaged_files: [$path]}')
 setfattr -n user.vstackfs.mirror:0123456789abcdef -v "$record" "$MNT"
 for report in status records mirrors; do only_the_team_sees $report SECRET-copied; done
 setfattr -x user.vstackfs.mirror:0123456789abcdef "$MNT"
