@@ -19,12 +19,13 @@ _Static_assert(CRYPT_KEY_BYTES == SECRET_BYTES, "the key of a chunk is a signatu
 static const char magic[MAGIC_BYTES] = { 'V', 'S', 'E', '1' };
 
 /* Fetched once for all threads, because a fetch takes a lock and a search. NULL: no provider. */
-static const EVP_CIPHER *aes;
+static const EVP_CIPHER *aes, *aes_ecb;
 static pthread_once_t aes_once = PTHREAD_ONCE_INIT;
 
 static void aes_fetch(void)
 {
     aes = EVP_CIPHER_fetch(NULL, "AES-256-GCM", NULL);
+    aes_ecb = EVP_CIPHER_fetch(NULL, "AES-256-ECB", NULL);
 }
 
 /* HKDF-Expand (RFC 5869, 2.3) for one block of output: the key of the store is random. */
@@ -130,15 +131,68 @@ int crypt_decrypt(const struct crypt_key *key, const struct vs_id *id, uint64_t 
     return r;
 }
 
-int crypt_number(const struct crypt_key *key, const struct vs_id *id, uint64_t *number)
+bool crypt_is_block(const void *bytes, size_t len)
+{
+    return len > CRYPT_EXTRA_BYTES && len <= CRYPT_BLOCK_BYTES &&
+           memcmp(bytes, magic, MAGIC_BYTES) == 0;
+}
+
+static int mask_number(const struct crypt_key *key, const char purpose[8], const struct vs_id *id,
+                       uint64_t *number)
 {
     uint8_t own[SECRET_BYTES];
     uint64_t mask = 0;
-    int r = derive(key, "vs inode", id, own);
+    int r = derive(key, purpose, id, own);
 
     for (unsigned i = 0; r == 0 && i < 8; i++)
         mask |= (uint64_t)own[i] << 8 * i;
     *number ^= mask;
     explicit_bzero(own, sizeof(own));
     return r;
+}
+
+int crypt_number(const struct crypt_key *key, const struct vs_id *id, uint64_t *number)
+{
+    return mask_number(key, "vs inode", id, number);
+}
+
+int crypt_crc(const struct crypt_key *key, const struct vs_id *id, uint32_t *crc)
+{
+    uint64_t number = *crc;
+    const int r = mask_number(key, "vs check", id, &number);
+
+    *crc = (uint32_t)number;
+    return r;
+}
+
+/* The halves of a hash repeat only if the whole hash does, so ECB reveals nothing else. */
+static int run_hash(const struct crypt_key *key, bool encrypts, const uint8_t *from, uint8_t *to)
+{
+    uint8_t own[SECRET_BYTES];
+    EVP_CIPHER_CTX *ctx;
+    int r, len = 0;
+
+    pthread_once(&aes_once, aes_fetch);
+    if (aes_ecb == NULL)
+        return -ELIBACC;
+    ctx = EVP_CIPHER_CTX_new();
+    r = ctx != NULL ? derive(key, "vs whole", &(struct vs_id){ 0 }, own) : -ENOMEM;
+    if (r == 0 && EVP_CipherInit_ex(ctx, aes_ecb, NULL, own, NULL, encrypts) == 1 &&
+        EVP_CIPHER_CTX_set_padding(ctx, 0) == 1)
+        (void)EVP_CipherUpdate(ctx, to, &len, from, CRYPT_HASH_BYTES);
+    explicit_bzero(own, sizeof(own));
+    EVP_CIPHER_CTX_free(ctx);
+    return len == CRYPT_HASH_BYTES ? 0 : -ENOMEM;
+}
+
+int crypt_hash_encrypt(const struct crypt_key *key, const uint8_t hash[CRYPT_HASH_BYTES],
+                       uint8_t ret[CRYPT_HASH_BYTES])
+{
+    return run_hash(key, true, hash, ret);
+}
+
+int crypt_hash_decrypt(const struct crypt_key *key, const uint8_t stored[CRYPT_HASH_BYTES],
+                       uint8_t ret[CRYPT_HASH_BYTES])
+{
+    return run_hash(key, false, stored, ret);
 }

@@ -13,10 +13,12 @@
 #define VS_COMMON_CRYPT_BLOCKS_H
 
 #include "common/base/id.h"
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #define CRYPT_KEY_BYTES   32
+#define CRYPT_HASH_BYTES  32
 #define CRYPT_BLOCK_BYTES 65536u
 #define CRYPT_EXTRA_BYTES 32u /* what a stored block has besides its data */
 #define CRYPT_DATA_BYTES  (CRYPT_BLOCK_BYTES - CRYPT_EXTRA_BYTES)
@@ -50,8 +52,20 @@ int crypt_encrypt(const struct crypt_key *key, const struct vs_id *id, const voi
 int crypt_decrypt(const struct crypt_key *key, const struct vs_id *id, uint64_t len, uint64_t from,
                   uint64_t to, const uint8_t *stored, uint8_t *ret);
 
+/* Say whether these bytes have the form of one encrypted block. */
+bool crypt_is_block(const void *bytes, size_t len);
+
 /* Change a number that is stored beside what has this id, so that it means nothing without the
  * key. The same call changes it back. */
 int crypt_number(const struct crypt_key *key, const struct vs_id *id, uint64_t *number);
+/* The same for the CRC of its bytes. */
+int crypt_crc(const struct crypt_key *key, const struct vs_id *id, uint32_t *crc);
+
+/* Encrypt a SHA-256. Equal hashes stay equal, so that the journal finds duplicates without the key.
+ */
+int crypt_hash_encrypt(const struct crypt_key *key, const uint8_t hash[CRYPT_HASH_BYTES],
+                       uint8_t ret[CRYPT_HASH_BYTES]);
+int crypt_hash_decrypt(const struct crypt_key *key, const uint8_t stored[CRYPT_HASH_BYTES],
+                       uint8_t ret[CRYPT_HASH_BYTES]);
 
 #endif

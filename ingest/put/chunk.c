@@ -374,7 +374,7 @@ void up_chunk_placed_locked(struct up_chunk *c)
     up_chunk_move_locked(c, UP_PLACED);
     entry->id = c->id;
     entry->crc = c->crc;
-    entry->encrypted = c->env->key != NULL;
+    entry->encrypted = entry->is_crc_keyed = c->env->key != NULL;
     entry->red = c->attempt->place.red;
     u->stored_bytes += (uint64_t)c->attempt->fragment_bytes * c->attempt->place.count;
     u->degraded += c->attempt->place.is_weak;

@@ -37,6 +37,8 @@ static int chunk_encrypt(struct up_chunk *c, const uint8_t *bytes)
 
     if (r == 0)
         r = crypt_number(c->env->key, &c->id, &c->note.inode);
+    if (r == 0)
+        r = crypt_crc(c->env->key, &c->id, &c->crc);
     if (r < 0) {
         pool_buf_put(b);
         return r;

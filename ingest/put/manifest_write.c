@@ -339,7 +339,7 @@ static void count_chunk(struct mf_head *head, const struct mf_chunk *c)
         head->cuts_by_size++;
 }
 
-static int head_begin(struct manifest_write *w)
+static int head_begin(struct manifest_write *w, const struct crypt_key *key)
 {
     struct vs_sha *root;
     int r = vs_sha_new(&root);
@@ -353,6 +353,9 @@ static int head_begin(struct manifest_write *w)
     vs_sha_final(root, w->head.root);
     vs_sha_free(root);
     w->head.has_sha = w->sha != NULL;
+    w->head.is_sha_keyed = w->sha != NULL && key != NULL;
+    if (w->head.is_sha_keyed)
+        return crypt_hash_encrypt(key, w->sha, w->head.sha256);
     if (w->sha != NULL)
         memcpy(w->head.sha256, w->sha, VS_SHA256_BYTES);
     return 0;
@@ -404,7 +407,7 @@ static void start_job(struct vs_job *job)
     m->w = w;
     m->id_request.served = ids_served_locked;
     vs_list_init(&m->id_request.link);
-    r = head_begin(w);
+    r = head_begin(w, m->env->key);
     if (r == 0)
         r = plan_begin(m);
     if (r < 0) {

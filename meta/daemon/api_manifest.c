@@ -42,7 +42,8 @@ static struct vs_json *chunk_json(const struct manifest *f, const struct mf_chun
     }
     vs_id_to_text(&c->id, id);
     vs_json_set_text(j, "id", id);
-    vs_json_set_u64(j, "crc32c", c->crc);
+    if (!c->is_crc_keyed)
+        vs_json_set_u64(j, "crc32c", c->crc);
     vs_json_set_text(j, "cut", c->cut <= MF_CUT_EXEMPT ? cut_words[c->cut] : "size");
     if (n < f->media.chunk_start_count && f->media.chunk_start_ms[n] != UINT32_MAX)
         vs_json_set_u64(j, "start_ms", f->media.chunk_start_ms[n]);
@@ -95,7 +96,7 @@ static int manifest_reply(const struct manifest *f, struct http_req *q)
     vs_json_set_u64(j, "size", f->attr.size);
     vs_json_set_u64(j, "stored_bytes", f->attr.stored_bytes);
     vs_json_set_text(j, "stored_as", f->attr.content == NS_CONTENT_CHUNKS ? "chunks" : "metadata");
-    if (f->head.has_sha)
+    if (f->head.has_sha && !f->head.is_sha_keyed)
         set_hash(j, "sha256", f->head.sha256);
     if (f->media.container[0] != '\0') {
         vs_json_set_text(j, "container", f->media.container);

@@ -17,7 +17,10 @@
 #define MF_FORMAT      1
 #define MF_FORMAT_2    2     /* format of a segment that has encrypted chunks */
 #define MF_ENCRYPTED   0x80u /* added to `cut` in that format */
+#define MF_FORMAT_3    3     /* format of a segment that has a masked CRC */
+#define MF_CRC_KEYED   0x40u /* added to `cut` in that format */
 #define MF_HAS_SHA     1u
+#define MF_SHA_KEYED   2u
 #define MF_REF_BYTES   (VS_ID_BYTES + 12)
 #define MF_CHUNK_CODED (VS_ID_BYTES + 16)
 #define MF_SIZE_MAX    ((uint64_t)INT64_MAX)
@@ -91,12 +94,13 @@ static void segment_ref_fields(struct vs_fields *f, void *ref)
 
 int mf_head_encode(const struct mf_head *head, struct vs_buf *ret)
 {
+    const uint8_t sha_flags = MF_HAS_SHA | (head->is_sha_keyed ? MF_SHA_KEYED : 0);
     struct vs_wr w = vs_wr_init(ret, SIZE_MAX);
 
     if (!mf_head_ok(head))
         return -EINVAL;
     vs_wr_u8(&w, MF_FORMAT);
-    vs_wr_u8(&w, head->has_sha ? MF_HAS_SHA : 0);
+    vs_wr_u8(&w, head->has_sha ? sha_flags : 0);
     (void)vs_fields_write(&w, head_fields, head);
     for (uint32_t i = 0; i < head->segment_count; i++)
         (void)vs_fields_write(&w, segment_ref_fields, &head->segments[i]);
@@ -128,9 +132,10 @@ int mf_head_decode(const void *bytes, size_t len, struct mf_head *ret)
     if (err < 0)
         return err;
     flags = vs_rd_u8(&r);
-    if ((flags & ~MF_HAS_SHA) != 0)
+    if ((flags & ~(MF_HAS_SHA | MF_SHA_KEYED)) != 0 || flags == MF_SHA_KEYED)
         return -VS_ECORRUPT;
     h.has_sha = (flags & MF_HAS_SHA) != 0;
+    h.is_sha_keyed = (flags & MF_SHA_KEYED) != 0;
     (void)vs_fields_read(&r, head_fields, &h);
     err = mf_head_decode_segments(&r, &h);
     if (err == 0 && !mf_head_ok(&h))
@@ -172,6 +177,8 @@ bool mf_chunk_ok(const struct mf_chunk *c)
 {
     if (c->bytes == 0 || c->bytes > MF_SIZE_MAX - c->offset || c->cut > MF_CUT_EXEMPT)
         return false;
+    if (c->is_crc_keyed && !c->encrypted)
+        return false;
     if (vs_id_is_zero(&c->id))
         return !c->encrypted;
     return vs_id_type(&c->id) == VS_ID_CHUNK && c->bytes <= MF_CHUNK_BYTES_MAX &&
@@ -195,7 +202,7 @@ static bool mf_segment_ok(const struct mf_chunk *chunks, uint32_t count)
 void mf_chunk_fields(struct vs_fields *f, void *chunk)
 {
     struct mf_chunk *c = chunk;
-    uint8_t cut = c->cut | (c->encrypted ? MF_ENCRYPTED : 0);
+    uint8_t cut = c->cut | (c->encrypted ? MF_ENCRYPTED : 0) | (c->is_crc_keyed ? MF_CRC_KEYED : 0);
 
     field_id(f, &c->id);
     vs_field_u64(f, &c->bytes);
@@ -206,18 +213,23 @@ void mf_chunk_fields(struct vs_fields *f, void *chunk)
     vs_field_u8(f, &c->red.m);
     if (f->w != NULL)
         return;
-    c->cut = cut & (uint8_t)~MF_ENCRYPTED;
+    c->cut = cut & (uint8_t) ~(MF_ENCRYPTED | MF_CRC_KEYED);
+    c->is_crc_keyed = (cut & MF_CRC_KEYED) != 0;
     c->encrypted = (cut & MF_ENCRYPTED) != 0;
 }
 
-/* Return the format of a segment. The second one is used only if a chunk is encrypted, so that each
- * segment has only one encoding. */
+/* Return the lowest format that can express a segment, so that it has only one encoding. */
 static uint8_t segment_format(const struct mf_chunk *chunks, uint32_t count)
 {
-    for (uint32_t i = 0; i < count; i++)
+    uint8_t format = MF_FORMAT;
+
+    for (uint32_t i = 0; i < count; i++) {
+        if (chunks[i].is_crc_keyed)
+            return MF_FORMAT_3;
         if (chunks[i].encrypted)
-            return MF_FORMAT_2;
-    return MF_FORMAT;
+            format = MF_FORMAT_2;
+    }
+    return format;
 }
 
 int mf_segment_encode(const struct mf_chunk *chunks, uint32_t count, struct vs_buf *ret)
@@ -253,7 +265,7 @@ int mf_segment_decode(const void *bytes, size_t len, struct mf_chunk *chunks)
         return -ENOENT;
     if (state != PLACE_SEGMENT)
         return -VS_ECORRUPT;
-    if (format > MF_FORMAT_2)
+    if (format > MF_FORMAT_3)
         return -VS_ENEWER;
     count = vs_rd_u16(&r);
     offset = vs_rd_u64(&r);

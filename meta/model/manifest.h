@@ -47,9 +47,10 @@ struct mf_chunk {
     struct vs_id id;
     uint64_t offset; /* offset in the file */
     uint64_t bytes;
-    uint32_t crc;   /* CRC-32C of the chunk's bytes */
-    uint8_t cut;    /* enum mf_cut */
-    bool encrypted; /* stores have it as blocks of common/crypt/blocks.h, which are longer */
+    uint32_t crc;      /* CRC-32C of the chunk's bytes */
+    uint8_t cut;       /* enum mf_cut */
+    bool encrypted;    /* stores have it as blocks of common/crypt/blocks.h, which are longer */
+    bool is_crc_keyed; /* `crc` is masked (common/crypt/blocks.h); only if `encrypted` */
     /* redundancy when the chunk was written; its register has the current one */
     struct vs_redundancy red;
 };
@@ -66,6 +67,7 @@ struct mf_head {
     uint64_t hole_count;  /* number of chunks that are holes */
     /* whether `sha256` of the whole file is known, because it was written in one pass */
     bool has_sha;
+    bool is_sha_keyed; /* `sha256` is encrypted (common/crypt/blocks.h) */
     uint8_t sha256[VS_SHA256_BYTES];
     /* result of mf_root_add() for all chunks, which is always known */
     uint8_t root[VS_SHA256_BYTES];

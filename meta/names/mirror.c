@@ -12,7 +12,7 @@
 #include "common/base/err.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
-#include "meta/names/mirror_flags.h"
+#include "meta/names/publish_flags.h"
 #include "meta/names/trash.h"
 
 #include <string.h>

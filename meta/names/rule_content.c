@@ -187,7 +187,8 @@ static int content_same_heads(struct ns_tx *tx, const struct vs_buf *a, const st
     if (r == 0)
         r = mf_head_decode(b->data, b->len, &hb);
     if (r == 0)
-        r = ha.has_sha && hb.has_sha && memcmp(ha.sha256, hb.sha256, VS_SHA256_BYTES) == 0;
+        r = ha.has_sha && hb.has_sha && ha.is_sha_keyed == hb.is_sha_keyed &&
+            memcmp(ha.sha256, hb.sha256, VS_SHA256_BYTES) == 0;
     mf_head_close(&ha);
     mf_head_close(&hb);
     return ns_tx_keep_error(tx, r);

@@ -10,7 +10,7 @@
 #include "common/base/err.h"
 #include "meta/model/name.h"
 #include "meta/names/acl.h"
-#include "meta/names/mirror_flags.h"
+#include "meta/names/publish_flags.h"
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -75,6 +75,15 @@ static int publish_look(struct ns_tx *tx, struct publish *p, const char *name, s
     return r == -ENOENT ? ns_tx_keep_error(tx, -VS_ECORRUPT) : r;
 }
 
+/* Say whether the entry names the existing file, and neither file was written since. */
+static bool publish_was_compared(const struct publish *p)
+{
+    const struct ns_entry *e = p->e;
+
+    return e->ino != 0 && e->ino == p->old.attr.ino && e->base_version == p->old.attr.version &&
+           e->count == p->file.attr.version;
+}
+
 /* Say whether the file is a duplicate of the one that has its name. */
 static int publish_is_same(struct ns_tx *tx, const struct publish *p)
 {
@@ -82,6 +91,8 @@ static int publish_is_same(struct ns_tx *tx, const struct publish *p)
         return 1;
     if (S_ISREG(p->file.attr.mode) && p->file.attr.size == 0)
         return 1; /* For an empty file only the name matters, and a file of that name exists. */
+    if ((p->e->taken & NS_TAKEN_SAME) != 0 && publish_was_compared(p))
+        return 1;
     return ns_content_same(tx, &p->file, &p->old);
 }
 
@@ -107,11 +118,8 @@ static bool publish_cannot_heal(struct ns_tx *tx, const struct publish *p)
  * for that reason. Otherwise a user could find out the content of a file by guessing it. */
 static bool publish_is_continued(const struct publish *p)
 {
-    const struct ns_entry *e = p->e;
-
-    return e->ino != 0 && e->ino == p->old.attr.ino && e->base_version == p->old.attr.version &&
-           e->count == p->file.attr.version && S_ISREG(p->old.attr.mode) &&
-           S_ISREG(p->file.attr.mode) && p->old.attr.size < p->file.attr.size &&
+    return publish_was_compared(p) && S_ISREG(p->old.attr.mode) && S_ISREG(p->file.attr.mode) &&
+           p->old.attr.size < p->file.attr.size &&
            (p->file.attr.uid == p->old.attr.uid || p->file.attr.uid == 0);
 }
 
@@ -126,7 +134,7 @@ static bool publish_may_replace(const struct ns_tx *tx, const struct publish *p)
 /* Try one name. 1: p->how is decided; 0: the next number must be tried. */
 static int publish_try(struct ns_tx *tx, struct publish *p, const struct ns_answer *a, unsigned n)
 {
-    uint8_t taken = p->e->taken & (uint8_t)~NS_TAKEN_FLAGS;
+    uint8_t taken = p->e->taken & (uint8_t) ~(NS_TAKEN_FLAGS | NS_TAKEN_SAME);
     int r = publish_look(tx, p, a->name, a->name_len);
 
     if (r < 0)
@@ -273,7 +281,7 @@ int ns_rule_publish(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer
 
     if (e->taken == NS_TAKEN_DIRECTORY)
         return publish_directory(tx, e->parent, a);
-    if ((e->taken & (uint8_t)~known_flags) > NS_TAKEN_REFUSE)
+    if ((e->taken & (uint8_t) ~(known_flags | NS_TAKEN_SAME)) > NS_TAKEN_REFUSE)
         return -EINVAL;
     r = publish_load(tx, &p);
     if (r == 0)

@@ -242,14 +242,17 @@ int salvage_chunk_read(struct salvage *s, const struct mf_chunk *chunk, uint8_t 
 {
     struct salvage_chunk c;
     int64_t len = salvage_chunk_find_listed(s, chunk, &c);
+    uint32_t crc = chunk->crc;
 
+    if (len == 0 && chunk->is_crc_keyed)
+        len = s->key != NULL ? crypt_crc(s->key, &chunk->id, &crc) : -VS_ECORRUPT;
     if (len == 0)
         len = salvage_chunk_bytes(s, &chunk->id, &c, dst);
     if (len < 0)
         return (int)len;
     if ((uint64_t)len != chunk->bytes)
         return -VS_ECORRUPT;
-    return vs_crc32c(0, dst, (size_t)chunk->bytes) == chunk->crc ? 0 : -VS_ECORRUPT;
+    return vs_crc32c(0, dst, (size_t)chunk->bytes) == crc ? 0 : -VS_ECORRUPT;
 }
 
 /* ---- the chunks of a file ---- */

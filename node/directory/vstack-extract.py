@@ -284,6 +284,11 @@ def decrypt(key: bytes, id_: bytes, stored: bytes) -> bytes:
         raise Unreadable("it cannot be decrypted") from None
 
 
+def decrypt_hash(key: bytes, stored: bytes) -> bytes:
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+    return Cipher(algorithms.AES(derive(key, b"vs whole", bytes(16))), modes.ECB()).decryptor().update(stored)
+
+
 def read_secret(key_file: str | None) -> bytes:
     if key_file is not None:
         with open(key_file, "rb") as file:
@@ -625,6 +630,7 @@ class Piece(NamedTuple):
     crc: int
     is_encrypted: bool
     m: int
+    is_crc_keyed: bool = False
 
 
 class Commit(NamedTuple):
@@ -652,6 +658,7 @@ class Head(NamedTuple):
     size: int
     sha256: bytes | None
     segments: list[tuple[bytes, int, int]]  # id, offset, number of chunks
+    is_sha256_keyed: bool
 
 
 def open_envelope(stored: bytes) -> Envelope:
@@ -662,10 +669,10 @@ def open_envelope(stored: bytes) -> Envelope:
 def decode_segment(copy: bytes) -> Segment:
     _, fields = unseal(copy, b"VSSN", 1, "a list of chunks")
     flags, value = fields.number(1), Fields(fields.blob(), 1)
-    require_format(value.number(1), 2, "a list of chunks")
+    require_format(value.number(1), 3, "a list of chunks")
     count, offset, pieces = value.number(2), value.number(8), []
     for id_, length, crc, end, m in struct.iter_unpack("<16sQIB2xB", value.raw(32 * count)):
-        pieces.append(Piece(offset, id_, length, crc, bool(end & 128), m))
+        pieces.append(Piece(offset, id_, length, crc, bool(end & 128), m, bool(end & 64)))
         offset += length
     if not flags & 1:
         return Segment(pieces, None)
@@ -681,7 +688,7 @@ def decode_head(head: bytes) -> Head:
     sha256 = fields.raw(32) if has_sha256 else None
     fields.raw(32 + 12)  # root hash, numbers of cuts
     segments = [(fields.raw(16), fields.number(8), fields.number(4)) for _ in range(fields.number(4))]
-    return Head(size, sha256, segments)
+    return Head(size, sha256, segments, bool(has_sha256 & 2))
 
 
 class Contents:
@@ -697,6 +704,11 @@ class Contents:
         if self.key is None:
             raise Unreadable("its key is in the metadata snapshot, which is not on these disks")
         return decrypt(self.key, id_, stored)
+
+    def sha256_of(self, head: Head) -> bytes | None:
+        if self.key and head.sha256 and head.is_sha256_keyed:
+            return decrypt_hash(self.key, head.sha256)
+        return head.sha256
 
     def segment_in(self, id_: bytes, envelope: Envelope) -> Segment:
         return decode_segment(self.decrypted(id_, envelope.content, envelope.is_encrypted))
@@ -717,7 +729,9 @@ class Contents:
         """A hole has no bytes."""
         def verify(stored: bytes) -> bytes:
             data = self.decrypted(piece.id, stored, piece.is_encrypted)
-            require(len(data) == piece.length and crc32c(data) == piece.crc, "its checksum is wrong")
+            mask = derive(self.key, b"vs check", piece.id)[:4] if self.key and piece.is_crc_keyed else b""
+            crc = piece.crc ^ int.from_bytes(mask, "little")
+            require(len(data) == piece.length and crc32c(data) == crc, "its checksum is wrong")
             return data
 
         try:
@@ -1374,7 +1388,7 @@ class Writer:
                     for at in range(len(data), piece.length, 1 << 20):  # a hole
                         digest.update(bytes(min(1 << 20, piece.length - at)))
         require(has_data or not missing, f"it cannot be read, because {reason}")
-        require(missing or head.sha256 in (None, digest.digest()), "its SHA-256 is wrong")
+        require(missing or self.contents.sha256_of(head) in (None, digest.digest()), "its SHA-256 is wrong")
         return missing, reason
 
     def write_file(self, directory: int, name: bytes, item: Item) -> None:

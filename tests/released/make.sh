@@ -136,6 +136,7 @@ make_encrypted() {
     lines 1 2000 >"$MNT/Series/patched.ts"
     printf 'patched' | dd of="$MNT/Series/patched.ts" bs=1 seek=65533 conv=notrunc status=none
     echo "a sentence" >"$MNT/Series/tvshow.nfo"
+    setfattr -n user.note -v "a stream" "$MNT/Series/tvshow.nfo"
     await "$PATIENCE_S" exists "$MNT/film.mkv"
     describe encrypted
     vs_kill9

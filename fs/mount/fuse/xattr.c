@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/report_reader.h"
+#include "fs/mount/fuse/xattr_crypt.h"
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/caller.h"
 #include "fs/mount/report/mirrors.h"
@@ -59,9 +60,15 @@ static void reply_bytes(fuse_req_t req, int r, const struct vs_buf *b, size_t si
         fuse_reply_buf(req, (const char *)b->data, b->len);
 }
 
+/* The same for a stored value. */
+static void reply_value(fuse_req_t req, int r, const char *name, struct vs_buf *b, size_t size)
+{
+    reply_bytes(req, r < 0 ? r : xattr_decrypt(fuse_fs(req)->key, name, b), b, size);
+}
+
 static void answer_bytes(struct fuse_call *c)
 {
-    reply_bytes(c->req, 0, &c->bytes, c->size);
+    reply_value(c->req, 0, c->name, &c->bytes, c->size);
 }
 
 /* ---- reading and listing attributes ---- */
@@ -129,7 +136,7 @@ static void getxattr_done(struct meta_req *m)
     if (m->op == META_LISTXATTR)
         reply_names(g->req, m->status, &m->bytes, g->size);
     else
-        reply_bytes(g->req, m->status, &m->bytes, g->size);
+        reply_value(g->req, m->status, g->name, &m->bytes, g->size);
     vs_buf_close(&m->bytes);
     free(g);
     fuse_end();
@@ -240,7 +247,7 @@ static void getxattr_start(fuse_req_t req, fuse_ino_t ino, const char *name, siz
     else if (name == NULL)
         reply_names(req, r, &bytes, size);
     else
-        reply_bytes(req, r, &bytes, size);
+        reply_value(req, r, name, &bytes, size);
     vs_buf_close(&bytes);
     inode_put(fs->inodes, i);
 }
@@ -371,11 +378,14 @@ static int xattr_change(struct fuse_call *c, struct ns_entry *e)
 
 static int work_set(struct fuse_call *c)
 {
-    struct ns_entry e = {
-        .kind = NS_E_SETXATTR, .flags = c->flags, .value = c->text, .value_len = c->len
-    };
+    struct ns_entry e = { .kind = NS_E_SETXATTR, .flags = c->flags };
+    int r = vs_buf_append(&c->bytes, c->text, c->len, NS_XATTR_VALUE_BYTES_MAX);
 
-    return files_found_gone(xattr_change(c, &e));
+    if (r == 0)
+        r = xattr_encrypt(c->fs->key, c->name, &c->bytes);
+    e.value = c->bytes.len > 0 ? (const void *)c->bytes.data : "";
+    e.value_len = c->bytes.len;
+    return r < 0 ? r : files_found_gone(xattr_change(c, &e));
 }
 
 static int work_remove(struct fuse_call *c)

@@ -10,9 +10,12 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
+#include "fs/mount/read/checksums.h"
 #include "fs/mount/read/completeness.h"
 #include "fs/mount/tree/file_info.h"
 #include "ingest/cut/box_scan_playlist.h"
+#include "meta/model/name.h"
+#include "meta/names/publish_flags.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -157,6 +160,18 @@ int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct c
     return whole == NULL ? 0 : look_at_part(fs, s, &there, whole, ret);
 }
 
+int inbox_hashes_are_equal(struct vsfs *fs, const struct content *a, const struct content *b)
+{
+    uint8_t sha_a[VS_SHA256_BYTES], sha_b[VS_SHA256_BYTES];
+
+    if (a->kind != NS_CONTENT_CHUNKS || b->kind != NS_CONTENT_CHUNKS)
+        return -ENODATA;
+    if (checksum_of_file(fs->key, &a->head, sha_a) != 1 ||
+        checksum_of_file(fs->key, &b->head, sha_b) != 1)
+        return -ENODATA;
+    return memcmp(sha_a, sha_b, VS_SHA256_BYTES) == 0;
+}
+
 bool inbox_is_duplicate(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there)
 {
     struct content *a = NULL, *b = NULL;
@@ -172,13 +187,34 @@ bool inbox_is_duplicate(struct vsfs *fs, const struct ns_attr *file, const struc
         content_load_wait(fs->meta, there->ino, &b, &attr) < 0)
         is_same = false;
     else if (a->kind == NS_CONTENT_CHUNKS && b->kind == NS_CONTENT_CHUNKS)
-        is_same = a->head.has_sha && b->head.has_sha &&
-                  memcmp(a->head.sha256, b->head.sha256, VS_SHA256_BYTES) == 0;
+        is_same = inbox_hashes_are_equal(fs, a, b) == 1;
     else
         is_same = a->kind == NS_CONTENT_INLINE && range_is_equal(fs, a, b, 0, a->size) == 1;
     content_put(a);
     content_put(b);
     return is_same;
+}
+
+void inbox_name_duplicate(struct vsfs *fs, struct inbox_name at, uint64_t target,
+                          struct ns_entry *e)
+{
+    const struct inbox_name place = inbox_name(target, at.text, at.len);
+    struct ns_attr file = { 0 }, there;
+
+    for (unsigned n = 1; n <= NS_NAME_NUMBER_MAX; n++) {
+        if (inbox_stat(fs, inbox_name_numbered(place, n), &there) < 0)
+            return;
+        if (file.ino == 0 && inbox_stat(fs, at, &file) < 0)
+            return;
+        /* The versions were read first, so the journal notices a change during the comparison. */
+        if (file.content == NS_CONTENT_CHUNKS && inbox_is_duplicate(fs, &file, &there)) {
+            e->taken |= NS_TAKEN_SAME;
+            e->ino = there.ino;
+            e->base_version = there.version;
+            e->count = file.version;
+            return;
+        }
+    }
 }
 
 int inbox_look_at_pair(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there,

@@ -6,7 +6,7 @@
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/model/name.h"
-#include "meta/names/mirror_flags.h"
+#include "meta/names/publish_flags.h"
 #include <errno.h>
 #include <sys/stat.h>
 

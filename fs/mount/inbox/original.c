@@ -120,14 +120,12 @@ static bool may_be_equal(struct vsfs *fs, struct content *upload, uint64_t origi
     struct content *c;
     struct ns_attr attr;
     bool is_same;
+    int r;
 
     if (content_load_wait(fs->meta, original, &c, &attr) < 0)
         return true;
-    if (c->kind == NS_CONTENT_CHUNKS && upload->kind == c->kind && c->head.has_sha &&
-        upload->head.has_sha)
-        is_same = memcmp(c->head.sha256, upload->head.sha256, VS_SHA256_BYTES) == 0;
-    else
-        is_same = has_mark || !inbox_has_other_bytes(fs, upload, c);
+    r = inbox_hashes_are_equal(fs, c, upload);
+    is_same = r >= 0 ? r == 1 : has_mark || !inbox_has_other_bytes(fs, upload, c);
     content_put(c);
     return is_same;
 }

@@ -167,7 +167,11 @@ bool inbox_is_unfinished(struct vsfs *fs, struct inode *i, const struct ns_attr 
 struct content;
 int inbox_look_at_target(struct vsfs *fs, const struct inbox_settle *s, struct content *whole,
                          struct inbox_look *ret);
-
+/* 1 or 0; -ENODATA: one has no SHA-256. */
+int inbox_hashes_are_equal(struct vsfs *fs, const struct content *a, const struct content *b);
+/* If `target` has the file's content under its name or a number, say so in its PUBLISH. (waits) */
+void inbox_name_duplicate(struct vsfs *fs, struct inbox_name at, uint64_t target,
+                          struct ns_entry *e);
 /* Say whether PUBLISH would find the same content in both files. (waits) */
 bool inbox_is_duplicate(struct vsfs *fs, const struct ns_attr *file, const struct ns_attr *there);
 /* 1: `there` is a duplicate of `file`, or an interrupted copy that it may replace; *ret is then

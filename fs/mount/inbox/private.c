@@ -17,7 +17,7 @@
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/notify.h"
 #include "meta/client/tree_walk.h"
-#include "meta/names/mirror_flags.h"
+#include "meta/names/publish_flags.h"
 #include <errno.h>
 #include <sys/stat.h>
 

@@ -238,6 +238,9 @@ static int publish_entry(struct vsfs *fs, const struct inbox_settle *s,
     }
     if (r < 0)
         return r;
+    /* The journal cannot compare an encrypted hash with one that was stored in plain. */
+    if (fs->key != NULL && e.ino == 0 && e.taken != NS_TAKEN_REPLACE)
+        inbox_name_duplicate(fs, *name, target, &e);
     if (look->heal)
         e.taken |= NS_TAKEN_HEAL;
     /* With `at_once` the owner of the mount has decided, so access rights are not checked. */

@@ -17,7 +17,7 @@
 #include "fs/mount/tree/names.h"
 #include "fs/mount/tree/path_limit.h"
 #include "fs/mount/write/orphan.h"
-#include "meta/names/mirror_flags.h"
+#include "meta/names/publish_flags.h"
 #include <linux/fs.h>
 #include <sys/stat.h>
 

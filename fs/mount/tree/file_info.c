@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/read/checksums.h"
 #include "fs/mount/write/wfile.h"
 #include "meta/inventory/frag_lists.h"
 #include "meta/inventory/step.h"
@@ -239,10 +240,10 @@ static int file_info_read(struct vsfs *fs, uint64_t ino, unsigned want, struct f
         ret->head = c->head; /* The copy has no segments, because these belong to the content. */
         ret->head.segments = NULL;
         ret->head.segment_count = 0;
-        ret->has_sha = c->head.has_sha;
-        memcpy(ret->sha256, c->head.sha256, sizeof(ret->sha256));
-        if (want != 0)
-            r = content_chunks_wait(c, &ret->chunks, &ret->chunk_count);
+        r = checksum_of_file(fs->key, &c->head, ret->sha256);
+        ret->has_sha = r == 1;
+        if (r >= 0)
+            r = want != 0 ? content_chunks_wait(c, &ret->chunks, &ret->chunk_count) : 0;
     }
     if (r == 0 && c->kind != NS_CONTENT_CHUNKS) {
         ret->has_sha = true;

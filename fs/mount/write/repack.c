@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/mount/jobs/media_worker.h"
+#include "fs/mount/read/checksums.h"
 #include "fs/mount/read/held.h"
 #include "fs/mount/trash/keeper/fingerprint.h"
 #include "fs/mount/trash/keeper/open_writers.h"
@@ -55,12 +56,18 @@ static bool has_less_parity(const struct commit *c)
 static bool has_same_bytes(const struct commit *c)
 {
     const struct wfile *w = c->w;
-    const struct mf_head *old = &w->base->head;
+    const struct crypt_key *key = c->fs->key;
+    uint8_t old_sha[VS_SHA256_BYTES];
+    uint32_t old_crc, new_crc;
+    const int r = checksum_of_file(key, &w->base->head, old_sha);
 
-    if (old->has_sha && c->sha != NULL)
-        return memcmp(old->sha256, c->sha, VS_SHA256_BYTES) == 0;
-    return fingerprint_crc(c->chunks, c->chunk_count) ==
-           fingerprint_crc(w->base_chunks, w->base_chunk_count);
+    if (r < 0)
+        return false;
+    if (r == 1 && c->sha != NULL)
+        return memcmp(old_sha, c->sha, VS_SHA256_BYTES) == 0;
+    return checksum_of_chunks(key, c->chunks, c->chunk_count, &new_crc) == 0 &&
+           checksum_of_chunks(key, w->base_chunks, w->base_chunk_count, &old_crc) == 0 &&
+           new_crc == old_crc;
 }
 
 /* The old chunks are deleted, so the new ones must be at least as safe, unless the old ones cannot
@@ -169,13 +176,17 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
     return r;
 }
 
-static bool is_repack_of(const struct content *old, const struct content *c, uint32_t flags)
+static bool is_repack_of(const struct crypt_key *key, const struct content *old,
+                         const struct content *c, uint32_t flags)
 {
+    uint8_t sha[VS_SHA256_BYTES];
+
     if (c->version != old->version + 1)
         return false;
     if (old->kind != NS_CONTENT_INLINE)
         return (flags & NS_F_REPACKED) != 0;
-    return c->kind == NS_CONTENT_CHUNKS && c->head.has_sha && inline_has_sha(old, c->head.sha256);
+    return c->kind == NS_CONTENT_CHUNKS && checksum_of_file(key, &c->head, sha) == 1 &&
+           inline_has_sha(old, sha);
 }
 
 /* The layers refer to the base only by offsets, and its bytes are the same. */
@@ -186,7 +197,7 @@ bool repack_follow(struct vsfs *fs, struct inode *i, struct wfile *w)
 
     if (old_base == NULL || content_load_wait(fs->meta, i->ino, &base, &attr) < 0)
         return false;
-    if (!is_repack_of(old_base, base, attr.flags)) {
+    if (!is_repack_of(fs->key, old_base, base, attr.flags)) {
         content_put(base);
         return false;
     }

@@ -21,6 +21,26 @@ done
 repeated 500 | tee "$WORK/files/uploaded.txt" >"$MNT/inbox/uploaded.txt"
 published "$MNT/uploaded.txt"
 
+# Samba keeps streams in extended attributes. One is set before the first commit of its file.
+stream() { getfattr --absolute-names --only-values -n user.DosStream.note "$1"; }
+setfattr -n user.DosStream.note -v "$sentence" "$MNT/42.txt"
+python3 - "$MNT/new.txt" "$sentence" <<'PYTHON'
+import errno, os, sys
+
+with open(sys.argv[1], "wb") as file:
+    for value in b"", b"VSE1" * 16376, sys.argv[2].encode():
+        os.setxattr(file.fileno(), "user.DosStream.note", value)
+        assert os.getxattr(file.fileno(), "user.DosStream.note") == value
+    try:
+        os.setxattr(file.fileno(), "user.DosStream.note", bytes(65505))
+        raise AssertionError("a value that cannot be encrypted was taken")
+    except OSError as error:
+        assert error.errno == errno.E2BIG, error
+PYTHON
+setfattr -n user.DosStream.note -v "$sentence Not even in the trash." "$MNT/1.txt"
+setfattr -x user.DosStream.note "$MNT/1.txt"
+equal "a stream in a snapshot" "$(stream "$MNT/.vstack/snapshots/now/42.txt")" "$sentence"
+
 # A staging file has no name, and exists only until the next commit.
 python3 - "$MNT/download.bin" "$WORK/files/download.bin" "$(vs_worker_pid)" "$sentence" <<'PYTHON'
 import glob, os, sys
@@ -49,8 +69,20 @@ PYTHON
 equal "memory in a core dump" "$(cat "/proc/$(vs_worker_pid)/coredump_filter")" 00000000
 vs backup --mount "$MNT" "$WORK/backup" >>"$CASE_DIR/said"
 ! shows "$DATA" "$WORK/backup" || fail "these files show content"
+# A checksum would confirm a guess. In a segment, the CRC follows the length of its chunk.
+PYTHONPATH=$ROOT/node/directory python3 - "$WORK/files/uploaded.txt" "$WORK/backup" <<'PYTHON'
+import hashlib, importlib, struct, sys
+
+content, metadata = (open(path, "rb").read() for path in sys.argv[1:])
+crc = importlib.import_module("vstack-extract").crc32c(content)
+assert b"uploaded.txt" in metadata
+assert hashlib.sha256(content).digest() not in metadata, "the SHA-256 is in plain"
+assert struct.pack("<QI", len(content), crc) not in metadata, "the CRC is in plain"
+PYTHON
 vs_kill9
 vs_mount --key-file "$WORK/key"
+equal "the streams" "$(stream "$MNT/42.txt") $(stream "$MNT/new.txt")" "$sentence $sentence"
+equal "the hash" "$(vattr "$MNT/uploaded.txt" sha256)  -" "$(sha256sum <"$WORK/files/uploaded.txt")"
 for file in "$WORK"/files/*; do same "$file" "$MNT/${file##*/}"; done
 vs_umount
 
@@ -68,3 +100,10 @@ vs backup --mount "$MNT" "$WORK/after" >>"$CASE_DIR/said"
 ! shows "$WORK/after" || fail "the metadata still has the small file"
 vs_remount --key-file "$WORK/key"
 fingerprint "$MNT" sha256sum | sed 's/[[:space:]]*$//' | diff "$released.manifest" -
+
+# The inbox knows a video again whose hash is in plain.
+cp "$MNT/film.mkv" "$WORK/"
+vs_remount --key-file "$WORK/key"
+cp "$WORK/film.mkv" "$MNT/inbox/"
+await "$PATIENCE_S" grep -q 'film.mkv (same content was there already)' "$DATA/vstackfs.log"
+absent "$MNT/film (2).mkv"

@@ -5,22 +5,11 @@
 #include "common/base/crc.h"
 #include "common/base/crc_join.h"
 #include "common/base/err.h"
+#include "fs/mount/read/checksums.h"
 #include "fs/mount/read/content.h"
 #include "meta/names/read_section.h"
 #include <stdlib.h>
 #include <string.h>
-
-uint32_t fingerprint_crc(const struct mf_chunk *chunks, size_t count)
-{
-    uint32_t crc = 0;
-
-    for (size_t n = 0; n < count; n++)
-        if (vs_id_is_zero(&chunks[n].id))
-            crc = vs_crc32c_zeros(crc, chunks[n].bytes);
-        else
-            crc = vs_crc32c_join(crc, chunks[n].crc, chunks[n].bytes);
-    return crc;
-}
 
 static int add_part_of_chunk(struct vsfs *fs, struct content *c, uint64_t offset,
                              struct fingerprint *print)
@@ -53,14 +42,17 @@ static int add_chunks(struct vsfs *fs, struct content *c, struct fingerprint *pr
         return r;
     while (whole < count && chunks[whole].offset + chunks[whole].bytes <= print->size)
         whole++;
-    print->crc = fingerprint_crc(chunks, whole);
+    r = checksum_of_chunks(fs->key, chunks, whole, &print->crc);
+    if (r == 0 && c->size == print->size)
+        r = checksum_of_file(fs->key, &c->head, print->sha256);
+    if (r < 0)
+        return r;
+    print->has_sha = r == 1;
     if (whole < count && vs_id_is_zero(&chunks[whole].id))
         print->crc = vs_crc32c_zeros(print->crc, print->size - chunks[whole].offset);
     else if (whole < count && chunks[whole].offset < print->size)
-        r = add_part_of_chunk(fs, c, chunks[whole].offset, print);
-    print->has_sha = c->head.has_sha && c->size == print->size;
-    memcpy(print->sha256, c->head.sha256, sizeof(print->sha256));
-    return r;
+        return add_part_of_chunk(fs, c, chunks[whole].offset, print);
+    return 0;
 }
 
 int fingerprint_load(struct vsfs *fs, uint64_t ino, uint64_t size, struct fingerprint *ret)

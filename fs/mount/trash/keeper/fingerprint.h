@@ -24,7 +24,4 @@ int fingerprint_load(struct vsfs *fs, uint64_t ino, uint64_t size, struct finger
 /* Unless both have a SHA-256, a match is too weak as evidence for a deletion. */
 bool fingerprint_matches(const struct fingerprint *a, const struct fingerprint *b);
 
-/* Return the CRC-32C of the bytes of these chunks and holes. */
-uint32_t fingerprint_crc(const struct mf_chunk *chunks, size_t count);
-
 #endif

@@ -356,7 +356,7 @@ static void a_segment_register_that_says_tomb_holds_nothing(void **state)
     buf.len = 0;
     assert_int_equal(mf_segment_encode(&c, 1, &buf), 0);
     assert_int_equal(place_value_decode(buf.data, buf.len, &v), -VS_ECORRUPT);
-    buf.data[1] = 3;
+    buf.data[1] = 4;
     assert_int_equal(mf_segment_decode(buf.data, buf.len, back), -VS_ENEWER);
     vs_buf_close(&buf);
 }
