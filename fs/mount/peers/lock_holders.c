@@ -331,7 +331,7 @@ static int holder_change(struct lock_holders *t, struct holder *h, struct file_l
     if (r == 0 && lock.type != FILE_LOCK_NONE &&
         feed_follow_catch_up(t->fs->follow, answer.first) < 0)
         r = -ENOLCK;
-    if (r < 0 && was_new && !has_no_locks) /* Its owner is told that it has no lock. */
+    if (r < 0 && was_new && !has_no_locks) /* Its owner gets an error, so it must have no lock. */
         holder_release(t, h);
     else
         holder_put(t, h, has_no_locks);

@@ -45,6 +45,9 @@ static const char *commit_advice(int error)
         return "its upload expired for lack of a keep-alive: write it again";
     case -EEXIST:
         return "another file took its name meanwhile: write it under another one";
+    case -ENOLCK:
+        return "a process of this mount has lost a file lock to another mount: stop that process "
+               "(vstackfs status), then check the file and write it again";
     default:
         return "bring the nodes back (vstackfs status), then write it again";
     }

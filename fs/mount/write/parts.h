@@ -63,7 +63,7 @@ bool wfile_is_hole(const struct wfile *w, uint64_t offset, uint64_t *ret_end);
 /* ---- functions of fs/mount/write/blocks.c; the caller holds the lock ---- */
 void wfile_blocks_add(struct wfile *w, uint64_t start, uint64_t end);
 void wfile_blocks_remove(struct wfile *w, uint64_t start, uint64_t end);
-/* Like wfile_blocks_add(), for a range without data. The next worker is told. */
+/* Like wfile_blocks_add(), for a range without data. The next worker is notified. */
 void wfile_blocks_allocate(struct wfile *w, uint64_t start, uint64_t end);
 uint64_t wfile_blocks_bytes(const struct wfile *w);
 /* Count the data of the base, before a change. Only the owner may call this, without the lock, and

@@ -34,6 +34,7 @@ finally:
 PY
 refute dd of="$MNT/count" conv=fsync status=none <<<stale
 tail -n 1 "$CASE_DIR/said" | finds 'No locks available'
+finds 'has lost a file lock to another mount' <"$MNT.data/vstackfs.log"
 refute mv "$MNT/unwanted" "$MNT/count"
 equal "the counter" "$(flock "$OTHER/lock" cat "$OTHER/count")" other
 await "$PATIENCE_S" grep -q 'lock: another mount got the lock of process' "$MNT.data/vstackfs.log"

@@ -132,6 +132,23 @@ for copy in cp tar; do
     await "$PATIENCE_S" rmdir "$MNT/inbox/Family"
 done
 
+# The folders of a numbered card keep their group and ACL, although those that they are made in would give others.
+mkdir -p "$MNT/inbox/Cards/AVCHD/BDMV"
+chgrp -R 1 "$MNT/inbox/Cards/AVCHD"
+setfacl -m u:$NOBODY:- "$MNT/inbox/Cards/AVCHD"
+chgrp 2 "$MNT/inbox/Cards"
+chmod g+s "$MNT/inbox/Cards"
+setfacl -m d:u:3:rwx "$MNT/inbox/Cards"
+for card in AVCHD "AVCHD (2)"; do
+    echo "$card" >"$MNT/inbox/Cards/AVCHD/BDMV/INDEX.BDM"
+    await "$PATIENCE_S" vs inbox publish Cards/AVCHD/BDMV/INDEX.BDM --mount "$MNT"
+done
+access() { stat -c %g "$1" && getfacl -pan --omit-header "$1"; }
+for folder in . BDMV; do
+    equal "access to $folder" "$(access "$MNT/Cards/AVCHD (2)/$folder")" "$(access "$MNT/Cards/AVCHD/$folder")"
+done
+refute as_nobody ls "$MNT/Cards/AVCHD (2)"
+
 # The name of a dropped duplicate does not open the library's file.
 chmod 600 "$MNT/a.txt"
 echo first >"$MNT/inbox/a.txt"
