@@ -107,3 +107,10 @@ vs_remount --key-file "$WORK/key"
 cp "$WORK/film.mkv" "$MNT/inbox/"
 await "$PATIENCE_S" grep -q 'film.mkv (same content was there already)' "$DATA/vstackfs.log"
 absent "$MNT/film (2).mkv"
+vs_umount
+
+rm -r "$DATA"
+tar -xf "$ROOT/tests/released/d107aae9/encrypted.tar.xz" -C "$CASE_DIR"
+vs_mount --key-file "$WORK/key"
+equal "a released attribute" "$(getfattr --absolute-names --only-values -n user.note "$MNT/Series/tvshow.nfo")" "a stream"
+equal "a released hash" "$(vattr "$MNT/film.mkv" sha256)  -" "$(sha256sum <"$MNT/film.mkv")"
