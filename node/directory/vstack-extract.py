@@ -306,8 +306,9 @@ def unlock(slots_text: bytes, secret: bytes) -> bytes:
     bare = secret.removeprefix(mark).removesuffix(b"\r")
     forms = [bare]
     with contextlib.suppress(UnicodeDecodeError):
-        forms += [unicodedata.normalize("NFC", bare.decode()).encode(), unicodedata.normalize("NFD", bare.decode()).encode()]
-    spellings = dict.fromkeys([secret] + [start + form + end for form in forms for start in (b"", mark) for end in (b"", b"\r")])
+        text = bare.decode()
+        forms += [unicodedata.normalize("NFC", text).encode(), unicodedata.normalize("NFD", text).encode()]
+    spellings = dict.fromkeys([secret, *map(b"".join, itertools.product((b"", mark), forms, (b"", b"\r")))])
     for spelling, slot in itertools.product(spellings, slots["slots"]):
         wrapping = hashlib.scrypt(hashlib.sha256(spelling).hexdigest().encode(), salt=bytes.fromhex(slot["salt"]),
                                   n=1 << slot["log_n"], r=slot["r"], p=slot["p"], maxmem=300 << 20, dklen=32)

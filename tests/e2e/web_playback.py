@@ -243,7 +243,8 @@ def damaged(b):
 
 def names(b):
     load(b, "")
-    b.wait("return [...document.querySelectorAll('a.tile')].find((t) => t.textContent.includes('Vid\ufffdos'))?.click() ?? "
+    b.wait("return [...document.querySelectorAll('a.tile')].find((t) => t.textContent.includes('Vid\ufffdos'))"
+           "?.click() ?? "
            "location.hash === '#/Vid%E9os'")
     b.wait("return document.querySelectorAll('button.tile').length === 2")
     b.click("button.tile")
