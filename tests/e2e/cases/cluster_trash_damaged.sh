@@ -9,7 +9,7 @@ cluster_says() { # STATE CAUSE [IS_LISTED]
 }
 
 cl_up --metas 1
-make_bytes "$WORK/video" $CHUNK
+make_bytes "$WORK/video" "$CHUNK"
 cp "$WORK/video" "$MNT/a.bin"
 await_full_redundancy
 cl_kill9 n1 n2 n3
