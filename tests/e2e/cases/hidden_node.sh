@@ -30,7 +30,7 @@ refute remedy_of node_down 'node replace'
 reported vs doctor --mount "$MNT" >"$WORK/doctor"
 finds 'n2 is hidden' "$WORK/doctor"
 refute grep 'replace it' "$WORK/doctor"
-refute "$BUILD/vstack-node" --existing --id n2 --listen 127.0.0.1:0 --data "$system/disk2"
+refute "$BUILD/vstack-node" --trust-local-users --existing --id n2 --listen 127.0.0.1:0 --data "$system/disk2"
 finds 'hides the node there' "$CASE_DIR/said"
 cured_by_pasting node_down ^umount
 vs_umount
