@@ -6,6 +6,7 @@
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "common/cluster/identity_update.h"
+#include "common/http/cluster_format.h"
 #include "common/os/exec.h"
 #include "meta/report/connection.h"
 #include "meta/report/verdict.h"
@@ -82,6 +83,9 @@ static int view_ask(const struct cluster_json *file, const char *cluster_file,
             count = meta_connection_ask(client, file, cluster_file, metas);
         r = metas_ask_nodes(client, metas, count, &nodes, &by);
     }
+    for (unsigned i = 0; r == -VS_EDOWN && i < count; i++)
+        if (metas[i].has_other_format)
+            r = -VS_EOTHER_FORMAT;
     if (r == 0)
         *ret = view_json(file, cluster_file, metas, count, nodes, by);
     http_client_stop(client);
@@ -112,6 +116,11 @@ int cluster_view(const char *cluster_file, const struct vs_json *metas, struct v
     if (r == -VS_EDOWN)
         vs_why_printf(why, "no metadata replica of %.600s responds; start them (%s)", cluster_file,
                       cluster_file_start_advice(cluster_file));
+    else if (r == -VS_EOTHER_FORMAT)
+        vs_why_printf(
+            why,
+            "the metadata replicas of %.600s have another cluster format; " CLUSTER_FORMAT_REMEDY,
+            cluster_file);
     else if (r == -EBADMSG || r == -EMSGSIZE)
         vs_why_printf(
             why,

@@ -75,6 +75,7 @@ reported vs status --cluster "$DATA/cluster.json" >"$WORK/status"
 finds 'vstackfs down' <"$WORK/status"
 refute grep recover "$WORK/status"
 restart_meta 1 "$OTHER"
+vs_refused "have another cluster format; $REMEDY" status --cluster "$DATA/cluster.json"
 vs_refused "have another cluster format; $REMEDY" --cluster "$DATA/cluster.json" --data "$MNT.data" "$MNT"
 "$VSTACKFS" -f --cluster "$DATA/cluster.json" --data "$MNT.data" "$MNT" 2>"$WORK/service.log" &
 service=$!
