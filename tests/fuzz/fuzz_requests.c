@@ -146,7 +146,7 @@ static size_t next_line(const uint8_t **pos, size_t *left, const uint8_t **ret)
 
 /* Return whether the line is a token, this separator, and then only visible characters or `also`.
  */
-static bool has_form(const uint8_t *line, size_t len, char separator, char also)
+static bool has_form(const uint8_t *line, size_t len, uint8_t separator, uint8_t also)
 {
     size_t at = 0;
 

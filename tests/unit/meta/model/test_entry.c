@@ -10,8 +10,8 @@
 
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "meta/model/entry.h"
 #include "common/http/cluster_format.h"
+#include "meta/model/entry.h"
 
 #include <stdlib.h>
 #include <string.h>
