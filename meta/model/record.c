@@ -368,6 +368,7 @@ static const struct record_kind *kind_of(unsigned table)
 
 #define STATE_FORMAT_ACLS 3 /* has the fields of the second format */
 #define STATE_FORMAT_RUNS 4 /* has those, and then state_run_fields() */
+#define STATE_FORMAT_12   5 /* has the same */
 
 /* Return the format of a record. The second format is used only if one of the added fields is not
  * 0, so that each record has only one encoding. */
@@ -388,6 +389,8 @@ static uint8_t format_of(unsigned table, const void *record)
 
     if (table == NS_T_INODE)
         says_more = inode->stamp.run != 0 || inode->stamp.slot != 0;
+    if (table == NS_T_STATE && state->has_format_12)
+        return STATE_FORMAT_12;
     if (table == NS_T_STATE && state->first_run != 0)
         return STATE_FORMAT_RUNS;
     if (table == NS_T_STATE && state->has_acls)
@@ -405,7 +408,7 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
     (void)vs_fields_write(&w, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_write(&w, kind->more, record);
-    if (format == STATE_FORMAT_RUNS)
+    if (format >= STATE_FORMAT_RUNS)
         (void)vs_fields_write(&w, state_run_fields, record);
     return w.err;
 }
@@ -415,7 +418,8 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
     const struct record_kind *kind = kind_of(table);
     struct vs_rd r = vs_rd_init(bytes, len);
     uint8_t format = vs_rd_u8(&r);
-    const bool has_runs = table == NS_T_STATE && format == STATE_FORMAT_RUNS;
+    const bool has_runs =
+        table == NS_T_STATE && (format == STATE_FORMAT_RUNS || format == STATE_FORMAT_12);
 
     memset(record, 0, kind->size);
     if (len == 0 && kind->fields == released_fields)
@@ -429,8 +433,10 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
     (void)vs_fields_read(&r, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_read(&r, kind->more, record);
-    if (has_runs)
+    if (has_runs) {
         (void)vs_fields_read(&r, state_run_fields, record);
+        ((struct ns_state *)record)->has_format_12 = format == STATE_FORMAT_12;
+    }
     if (r.err == 0 && format != format_of(table, record))
         r.err = -VS_ECORRUPT;
     return r.err < 0 ? r.err : vs_rd_done(&r);

@@ -11,6 +11,7 @@
 #include "meta/consensus/journal_retry.h"
 #include "meta/names/feed.h"
 #include "meta/names/locks.h"
+#include "meta/names/old_log.h"
 #include "meta/names/prune.h"
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
@@ -269,6 +270,8 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
     /* After a rollback, the new leader's no-op takes a slot that the lost run has used, too. */
     if (tx.state.run != 0 && e->kind != NS_E_NOP)
         tx.state.run_slot = slot;
+    if (e->kind != NS_E_NOP && ns_shuts_out_release_1_2(&tx))
+        tx.state.has_format_12 = true;
     a->fail = tx.fail < 0 ? tx.fail : apply_write(a, &tx, slot);
     if (a->fail == 0) {
         feed_note(a->feed, slot, e->client, a->batch);

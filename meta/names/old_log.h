@@ -74,4 +74,10 @@ static inline bool ns_trash_has_ages(const struct ns_tx *tx)
     return !ns_entry_is_older_than(tx, 10);
 }
 
+/* The state record says that earlier releases must not open the metadata. */
+static inline bool ns_shuts_out_release_1_2(const struct ns_tx *tx)
+{
+    return !ns_entry_is_older_than(tx, 12);
+}
+
 #endif

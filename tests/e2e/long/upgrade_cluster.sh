@@ -9,6 +9,7 @@
 RELEASES=${RELEASES:-84c7961 2f141ed 1df5161 d29d0aa7 a7aa1efd 0dce9303}
 REMEDY='install the same release of V-Stack on every machine'
 
+# shellcheck disable=SC2034  # for cl_daemons
 old() {
     local UP_OPTIONS=()
     VSTACKFS=$OLD/vstackfs "$@"
@@ -34,12 +35,16 @@ for release in $RELEASES; do
     mkdir "$WORK/files"
     old cl_daemons --metas 3
     install -D "$OLD/vstackfs" "$WORK/installed/vstackfs"
-    VSTACKFS=$WORK/installed/vstackfs cl_mount "$MNT"
+    # With its shipped timeouts, because it is unmounted without its replicas.
+    (
+        unset VSTACK_MIN_TIMEOUT VSTACK_METADATA_TIMEOUT
+        VSTACKFS=$WORK/installed/vstackfs cl_mount "$MNT"
+    )
     works "all members are old"
 
     mkdir -p "$WORK/new"
     vs_refused "$REMEDY" --cluster "$DATA/cluster.json" --data "$WORK/new.data" "$WORK/new"
-    reported vs status --cluster "$DATA/cluster.json" | finds 'different cluster formats'
+    vs_refused "another cluster format; $REMEDY" status --cluster "$DATA/cluster.json"
     if [ "$release" = 0dce9303 ]; then # Its mount could not share locks after a restart.
         cp "$NEW/vstackfs" "$WORK/installed.new"
         mv "$WORK/installed.new" "$WORK/installed/vstackfs"
@@ -76,4 +81,12 @@ for release in $RELEASES; do
     timeout "$PATIENCE_S" "$VSTACKFS" umount "$MNT"
     cl_down
     rm -r "$DATA" "$MNT.data" "$WORK/files"
+
+    echo "  the same for embedded metadata, after a mount that has written no file"
+    old vs_mount
+    old vs_umount
+    vs_mount
+    vs_umount
+    old vs_refused 'newer version' --data "$DATA" "$MNT"
+    rm -r "$DATA"
 done

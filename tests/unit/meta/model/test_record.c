@@ -51,8 +51,8 @@ static struct ns_attr make_attr(void)
 
 static void make_state(union record *r)
 {
-    r->state = (struct ns_state){ { "cluster" }, 1,     2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
-                                  false,         false, 0, 0, 0 };
+    r->state = (struct ns_state){ { "cluster" }, 1,     2,     3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
+                                  false,         false, false, 0, 0, 0 };
 }
 
 static void make_with_acls(union record *r)
@@ -74,6 +74,11 @@ static void make_inode(union record *r)
 static void make_with_runs(union record *r)
 {
     r->state = (struct ns_state){ .has_acls = true, .first_run = 1, .run = 2, .run_slot = 3 };
+}
+
+static void make_of_format_12(union record *r)
+{
+    r->state = (struct ns_state){ .slot = 1, .has_format_12 = true };
 }
 
 static void make_stamped(union record *r)
@@ -149,12 +154,15 @@ static const struct {
     void (*make)(union record *r);
     enum ns_table table;
 } records[] = {
-    { make_state, NS_T_STATE },     { make_inode, NS_T_INODE },     { make_link, NS_T_NAME },
-    { make_item, NS_T_COOKIE },     { make_session, NS_T_SESSION }, { make_owned, NS_T_SESSION },
-    { make_node, NS_T_NODE },       { make_retry, NS_T_RETRY },     { make_number, NS_T_NUMBERS },
-    { make_drained, NS_T_NODE },    { make_mount, NS_T_MOUNT },     { make_reader, NS_T_MOUNT },
-    { make_encrypted, NS_T_STATE }, { make_with_acls, NS_T_STATE }, { make_with_runs, NS_T_STATE },
-    { make_stamped, NS_T_INODE },
+    { make_state, NS_T_STATE },        { make_inode, NS_T_INODE },
+    { make_link, NS_T_NAME },          { make_item, NS_T_COOKIE },
+    { make_session, NS_T_SESSION },    { make_owned, NS_T_SESSION },
+    { make_node, NS_T_NODE },          { make_retry, NS_T_RETRY },
+    { make_number, NS_T_NUMBERS },     { make_drained, NS_T_NODE },
+    { make_mount, NS_T_MOUNT },        { make_reader, NS_T_MOUNT },
+    { make_encrypted, NS_T_STATE },    { make_with_acls, NS_T_STATE },
+    { make_with_runs, NS_T_STATE },    { make_stamped, NS_T_INODE },
+    { make_of_format_12, NS_T_STATE },
 };
 #define RECORDS (sizeof(records) / sizeof(records[0]))
 
@@ -250,7 +258,7 @@ static void every_truncated_longer_or_newer_record_is_refused(void **state)
         assert_int_equal(vs_buf_append(&buf, "", 1, SIZE_MAX), 0);
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back),
                          -VS_ECORRUPT);
-        buf.data[0] = 5;
+        buf.data[0] = 6;
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back), -VS_ENEWER);
     }
     vs_buf_close(&buf);

@@ -9,6 +9,7 @@
 #include "common/base/codec.h"
 #include "common/base/err.h"
 #include "meta/model/entry.h"
+#include "meta/model/schema.h"
 #include "tests/support/ns_fixture.h"
 
 #include <string.h>
@@ -217,11 +218,41 @@ static void a_namespace_of_a_newer_program_is_not_opened(void **state)
     (void)f;
     assert_int_equal(kv_mem_new(&kv), 0);
     assert_int_equal(kv_batch_new(&b), 0);
-    kv_batch_put(b, "A", 1, "\x05", 1);
+    kv_batch_put(b, "A", 1, "\x06", 1);
     assert_int_equal(kv_write(kv, b, false), 0);
     assert_int_equal(ns_apply_new(&a, kv), -VS_ENEWER);
     kv_batch_free(b);
     kv_close(kv);
+}
+
+static uint8_t state_format(struct nsf *f)
+{
+    const struct ns_key key = ns_key(NS_T_STATE);
+    struct vs_buf value = { 0 };
+    uint8_t format;
+
+    assert_int_equal(kv_get(f->kv, key.b, key.len, &value), 0);
+    format = value.data[0];
+    vs_buf_close(&value);
+    return format;
+}
+
+/* Release 1.2 reads formats 1 to 4 of the state record. */
+static void the_first_new_entry_shuts_out_earlier_releases(void **state)
+{
+    struct nsf f;
+
+    (void)state;
+    nsf_init(&f);
+    f.format = 11;
+    assert_int_equal(nsf_do(&f, &(struct ns_entry){ .kind = NS_E_CLUSTER, .cluster.b = { 1 } }), 0);
+    assert_true(nsf_mkdir(&f, NS_INO_ROOT, "old") > 0);
+    f.format = 0;
+    assert_int_equal(nsf_do(&f, &(struct ns_entry){ .kind = NS_E_NOP }), 0);
+    assert_in_range(state_format(&f), 1, 4);
+    assert_true(nsf_mkdir(&f, NS_INO_ROOT, "new") > 0);
+    assert_int_equal(state_format(&f), 5);
+    nsf_close(&f);
 }
 
 int main(void)
@@ -236,6 +267,7 @@ int main(void)
         NSF_TEST(the_same_entries_give_the_same_bytes),
         NSF_TEST(a_record_that_cannot_be_read_ends_applying),
         NSF_TEST(a_namespace_of_a_newer_program_is_not_opened),
+        cmocka_unit_test(the_first_new_entry_shuts_out_earlier_releases),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
