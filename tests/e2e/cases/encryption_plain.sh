@@ -110,7 +110,7 @@ absent "$MNT/film (2).mkv"
 vs_umount
 
 rm -r "$DATA"
-tar -xf "$ROOT/tests/released/249665b6/encrypted.tar.xz" -C "$CASE_DIR"
+tar -xf "$ROOT/tests/released/361249a7/encrypted.tar.xz" -C "$CASE_DIR"
 vs_mount --key-file "$WORK/key"
 equal "a released attribute" "$(getfattr --absolute-names --only-values -n user.note "$MNT/Series/tvshow.nfo")" "a stream"
 equal "a released hash" "$(vattr "$MNT/film.mkv" sha256)  -" "$(sha256sum <"$MNT/film.mkv")"
