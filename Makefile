@@ -203,7 +203,7 @@ $(call test_program,$2): $(BUILD)/$1/all
 	@ln -sf all $$@
 endef
 TOGETHER := $(filter-out $(ALONE),$(UNIT_TESTS) $(CONTRACTS))
-$(foreach d,$(sort $(dir $(TOGETHER))),$(eval $(call together_rule,$(d:/=),$(filter $d%,$(TOGETHER)))))
+$(foreach d,$(sort $(dir $(TOGETHER))),$(eval $(call together_rule,$(d:/=),$(filter $(d)test_%,$(TOGETHER)))))
 
 # They start real daemons.
 $(call test_program,$(CONTRACTS)): | $(BUILD)/vstack-node $(BUILD)/vstack-meta
