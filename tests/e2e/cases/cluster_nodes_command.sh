@@ -82,13 +82,15 @@ for unit in open "${units[@]}"; do cp "$WORK/film" "$MNT/$unit"; done
 cl_remount
 exec {film}<"$MNT/open"
 head -c $((2 * CHUNK)) <&"$film" >"$CASE_DIR/read"
+unit_pid() { case $1 in *meta@*) meta_pid "${1#*@}" ;; *) node_pid "${1#*@}" ;; esac; }
 systemctl() {
     local pid
     case $1 in
     list-units) printf '%s loaded active running V-Stack\n' "${units[@]}" ;;
     -q) return 1 ;; # the mount is no unit
+    show) unit_pid "$4" ;;
     restart)
-        case $2 in *meta@*) pid=$(meta_pid "${2#*@}") ;; *) pid=$(node_pid "${2#*@}") ;; esac
+        pid=$(unit_pid "$2")
         kill -TERM "$pid"
         await "$PATIENCE_S" process_gone "$pid"
         same "$WORK/film" "$MNT/$2"
@@ -99,7 +101,7 @@ systemctl() {
 }
 systemd-sysusers() { :; }
 findmnt() { :; } # postinst would restart every mount of this machine with the installed program
-sed 's|/run/systemd/system|/|' "$ROOT/packaging/postinst" >"$WORK/postinst"
+sed "s|/run/systemd/system|/|; s|format_of /usr/bin/vstackfs|format_of $VSTACKFS|" "$ROOT/packaging/postinst" >"$WORK/postinst"
 # shellcheck source=packaging/postinst
 (. "$WORK/postinst" configure 0.1) >"$WORK/said"
 equal "restarted units" "$(tr '\n' ' ' <"$WORK/restarted")" "${units[*]} "
