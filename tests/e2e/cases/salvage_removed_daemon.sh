@@ -5,9 +5,13 @@
 plain_http "it starts a node by hand"
 
 make_bytes "$WORK/video" $((3 * INLINE))
-cl_up --metas 1
+cl_up --metas 1 --allow-faults
 cp "$WORK/video" "$MNT/"
 cl_kill9 n1
+# The repair must not rebuild that fragment, so it gets only two intact ones.
+for url in $(jq -er '.nodes[] | select(.id == "n2" or .id == "n3") | .url' "$DATA/cluster.json"); do
+    curl -sSf --noproxy '*' -m "$PATIENCE_S" -o /dev/null -X PUT -d '{"corrupt":{}}' "$url/faults"
+done
 vs node drain n1 --cluster "$DATA/cluster.json" >/dev/null
 await "$PATIENCE_S" vs node remove n1 --force --cluster "$DATA/cluster.json"
 await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
