@@ -1,6 +1,7 @@
 /* A file with write state is an array of bytes: random sequences of everything a program may do to
  * it, compared with one. What was committed is what is there after the state is lost. */
 #include "common/base/rand.h"
+#include "fs/mount/read/checksums.h"
 #include "fs/mount/write/partial.h"
 #include "tests/support/seeds.h"
 #include "tests/support/wfile_rig.h"
@@ -198,13 +199,14 @@ static void step_checkpoint(struct model *m)
 /* A SHA-256 that the manifest states is that of the file. */
 static void check_hash(struct model *m)
 {
-    uint8_t want[VS_SHA256_BYTES];
+    uint8_t want[VS_SHA256_BYTES], stated[VS_SHA256_BYTES];
     struct content *c;
 
     assert_int_equal(content_load_wait(m->rig.fs.meta, m->i->ino, &c, NULL), 0);
     if (c->kind == NS_CONTENT_CHUNKS && c->head.has_sha) {
         vs_sha256(m->bytes, m->size, want);
-        assert_memory_equal(c->head.sha256, want, sizeof(want));
+        assert_int_equal(checksum_of_file(m->rig.fs.key, &c->head, stated), 1);
+        assert_memory_equal(stated, want, sizeof(want));
     }
     content_put(c);
 }
