@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A start continues the metadata log on the nodes, also after a crash: it writes no snapshot, two renames cost less than
-# 1 MB, and salvage finds the changes of all runs. FILES=10000: with more files.
+# A start continues the metadata log on the nodes: it writes no snapshot, and four renames cost less than 1 MB. Salvage finds
+# the changes of all runs, also of one that has crashed. FILES=10000: with more files.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 log_is_written() { status_is .metadata_copy_lag_ms 0; }
@@ -8,6 +8,8 @@ log_is_written() { status_is .metadata_copy_lag_ms 0; }
 written_bytes() { python3 -c '
 import pathlib, sys
 print(sum(len(p.read_bytes().rstrip(b"\0")) for p in pathlib.Path(sys.argv[1]).rglob("sb-*.dat")))' "$DATA/nodes"; }
+# The size of the nodes does not show a new snapshot once the old one is deleted.
+snapshot_time() { vs salvage --json --dry-run --from "$DATA" --into "$WORK/unused" | jq -e .copy_made_s; }
 
 rename_twice() { # FROM TO
     mv "$MNT/$1" "$MNT/between"
@@ -17,13 +19,13 @@ rename_twice() { # FROM TO
 
 # check_restarts START STOP CRASH
 check_restarts() {
-    local before
+    local before snapshot
     mkdir "$MNT/files"
     split -a 6 -b $((2000000 / ${FILES:-40})) "$WORK/bytes" "$MNT/files/"
     echo video >"$MNT/0"
     await "$PATIENCE_S" log_is_written
     $2
-    before=$(written_bytes)
+    before=$(written_bytes) snapshot=$(snapshot_time)
     $1
     rename_twice 0 1
     $2
@@ -32,12 +34,17 @@ check_restarts() {
     $2
     $1
     rename_twice 1 2
+    $2
+    equal "the snapshot after three starts" "$(snapshot_time)" "$snapshot"
+    at_most "bytes for three starts and four renames" $(($(written_bytes) - before)) 1000000
+
+    # A crash loses the effects of the last entries, so a snapshot follows it.
+    $1
     mv "$MNT/2" "$MNT/3" # The log may not get this before the crash.
     $3
     $1
     rename_twice 3 4
     $2
-    at_most "bytes for four starts and seven renames" $(($(written_bytes) - before)) 1000000
 }
 
 crash() {
