@@ -316,8 +316,7 @@ static bool is_about(const struct web_upload_place *p, const struct vs_json *res
     const char *path = vs_json_get_text(result, "path"), *what = vs_json_get_text(result, "what");
     uint64_t its_ino;
 
-    /* Results of older mounts have no "inode". */
-    if (vs_json_get_u64(result, "inode", &its_ino) == 0 && its_ino != ino)
+    if (vs_json_get_u64(result, "inode", &its_ino) < 0 || its_ino != ino)
         return false;
     /* A film that the library had already keeps its inode number. */
     return path != NULL && what != NULL &&

@@ -3,9 +3,8 @@
  * A submitted request gets a lane if it is a change. It is encoded once, and sent to one replica
  * after the other until one answers. Its state is on the heap until then. Failure modes: without
  * memory, or with a field beyond its limit, a job answers the request with an error. Without an
- * answer the next replica is asked, with a pause when all have been tried, until the deadline. A
- * replica that cannot read the request is of an older version. A change is then repeated in the
- * preceding format (meta/model/format.h) if that can express it; otherwise: -EOPNOTSUPP. */
+ * answer the next replica is asked, with a pause when all have been tried, until the deadline. If a
+ * replica cannot read the request: -EOPNOTSUPP. */
 #include "meta/client/http_impl.h"
 
 #include "common/base/cleanup.h"

@@ -18,9 +18,7 @@ static int xattr_read(struct meta_client *meta, uint64_t ino, const char *name, 
     const int r = meta_call(meta, &req);
 
     *ret = req.bytes;
-    if (r == -ENOENT || r == -ENODATA)
-        return -EOPNOTSUPP;
-    return r;
+    return r == -ENOENT ? -ENODATA : r;
 }
 
 int fence_client_read(struct meta_client *meta, struct fence_state *ret)
@@ -105,7 +103,7 @@ int fence_client_salvage_mark(struct meta_client *meta, struct salvage_mark *ret
 
     if (r == 0) {
         r = salvage_mark_decode(value.data, value.len, ret);
-    } else if (r == -EOPNOTSUPP) {
+    } else if (r == -ENODATA) {
         *ret = (struct salvage_mark){ .examined_seq = 0 };
         r = 0;
     }
@@ -125,7 +123,7 @@ int fence_client_is_behind(struct meta_client *meta)
         return hold_cause_of(stats.stats.brake) != HOLD_NONE;
     r = xattr_read(meta, NS_INO_TAIL, LEGACY_MARK_XATTR, &mark);
     vs_buf_close(&mark);
-    if (r == -EOPNOTSUPP)
+    if (r == -ENODATA)
         return 0;
     return r < 0 ? r : 1;
 }

@@ -15,7 +15,7 @@ int fence_client_read(struct meta_client *meta, struct fence_state *ret);
 
 /* Add the owners of the lineage to `l`. */
 int fence_client_owners(struct meta_client *meta, struct lineage *l);
-/* Read the run of a slot that has been applied. -EOPNOTSUPP: the metadata has no runs. */
+/* Read the run of a slot that has been applied. -ENODATA: the metadata has no runs. */
 int fence_client_run_at(struct meta_client *meta, uint64_t slot, uint64_t *ret);
 /* Metadata without a mark gets a zeroed one. */
 int fence_client_salvage_mark(struct meta_client *meta, struct salvage_mark *ret);

@@ -179,7 +179,7 @@ static int searches_add_lineage(struct id_fence *f, const struct fence_state *st
     if (r == 0)
         r = fence_client_owners(f->config.meta, lineage);
     if (r < 0)
-        return r == -EOPNOTSUPP ? 0 : r;
+        return r;
     if (f->config.is_sole_replica && state->mode == FENCE_ARMED)
         (void)fence_client_snapshot(f->config.meta, &snapshot); /* It only saves requests. */
     for (struct node_search *n = s->of; n < s->of + s->count; n++) {

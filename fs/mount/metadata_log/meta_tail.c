@@ -95,7 +95,7 @@ static int record_set_run(struct meta_tail *t, struct tail_record *rec, struct s
     while (rec->has_run && tail_entry_next(&rd, &e) > 0)
         if (tail_entry_run(&e) != 0)
             ret_last->run = tail_entry_run(&e);
-    return r == -EOPNOTSUPP ? 0 : r;
+    return r == -ENODATA ? 0 : r;
 }
 
 /* Write one record from the front of `pending`, even without entries. The caller holds

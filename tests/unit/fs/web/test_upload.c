@@ -1,5 +1,6 @@
 /* Uploads over HTTP into a folder that looks like a mount: a server with the routes of uploads
  * alone. */
+#include "common/base/assert.h"
 #include "common/base/json.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/web/upload.h"
@@ -8,6 +9,8 @@
 #include "tests/support/timing.h"
 
 #include <fcntl.h>
+#include <limits.h>
+#include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -56,17 +59,54 @@ static void assert_text(const char *name, const char *text)
     assert_string_equal(got, text);
 }
 
+static struct {
+    pthread_t thread;
+    bool is_started;
+    char waiting[PATH_MAX], part[PATH_MAX], list[PATH_MAX];
+    const char *name, *path;
+} inbox;
+
+/* Report the file when it has arrived, because only then its inode number is known. */
+static void *inbox_main(void *arg)
+{
+    struct stat st;
+    FILE *f;
+
+    for (unsigned n = 0; stat(inbox.waiting, &st) < 0; n++) {
+        VS_ASSERT(n < HANG_MS);
+        usleep(1000);
+    }
+    f = fopen(inbox.part, "w");
+    VS_ASSERT(f != NULL);
+    fprintf(f,
+            "{\"files\":[],\"results\":[{\"name\":\"%s\",\"path\":\"%s\",\"inode\":%ju,"
+            "\"what\":\"%s\"}]}",
+            inbox.name, inbox.path, (uintmax_t)st.st_ino, INBOX_SAME_TEXT);
+    VS_ASSERT(fclose(f) == 0 && rename(inbox.part, inbox.list) == 0);
+    return arg;
+}
+
+static void inbox_join(void)
+{
+    if (inbox.is_started)
+        pthread_join(inbox.thread, NULL);
+    inbox.is_started = false;
+}
+
 /* What the inbox of a mount would say of the file `name`, whose content the library has at `path`.
  */
 static void published(const char *name, const char *path)
 {
-    char text[1024];
-
+    inbox_join();
     write_text(path, "");
-    snprintf(text, sizeof(text),
-             "{\"files\":[],\"results\":[{\"name\":\"%s\",\"path\":\"%s\",\"what\":\"%s\"}]}", name,
-             path, INBOX_SAME_TEXT);
-    write_text(".vstack/inbox", text);
+    write_text(".vstack/inbox", "{\"files\":[],\"results\":[]}");
+    snprintf(inbox.waiting, sizeof(inbox.waiting), "%s/%s", file("inbox"), name);
+    snprintf(inbox.part, sizeof(inbox.part), "%s", file(".vstack/inbox.part"));
+    snprintf(inbox.list, sizeof(inbox.list), "%s", file(".vstack/inbox"));
+    inbox.name = name;
+    inbox.path = path;
+    assert_int_equal(pthread_create(&inbox.thread, NULL, inbox_main, NULL), 0);
+    inbox.is_started = true;
 }
 
 static int setup(void **state)
@@ -94,6 +134,7 @@ static int setup(void **state)
 static int teardown(void **state)
 {
     (void)state;
+    inbox_join();
     http_server_stop(rig.server, 1000);
     vs_exec_stop(rig.web.exec);
     temp_dir_remove(rig.dir);
