@@ -252,7 +252,7 @@ static bool has_node_due(struct id_fence *f)
         if (store == NULL || store_set_is_removed(stores, i))
             continue;
         chunk_store_health(store, &health);
-        if (health.state == STORE_DOWN)
+        if (!store_health_is_readable(&health))
             shared_node_set_add(&f->were_down, i);
         else if (node_set_has(&were_down, i) || !id_fence_is_checked(store, &health))
             is_due = true;

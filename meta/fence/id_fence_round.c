@@ -53,7 +53,7 @@ static uint64_t mark_of(const struct store_health *health)
 bool id_fence_is_checked(struct chunk_store *store, const struct store_health *health)
 {
     const uint64_t mark = store->gate_mark;
-    const bool reports_run = health->state != STORE_DOWN && health->held.run != 0;
+    const bool reports_run = store_health_is_readable(health) && health->held.run != 0;
 
     if (mark == 0)
         return false;
@@ -62,7 +62,7 @@ bool id_fence_is_checked(struct chunk_store *store, const struct store_health *h
 
 static bool is_reachable(const struct store_health *health)
 {
-    return (health->state != STORE_DOWN || health->may_return) && !health->is_hung;
+    return (store_health_is_readable(health) || health->may_return) && !health->is_hung;
 }
 
 /* Prepare a search of the reachable nodes: of all, or of those that are due for a check. */
@@ -84,7 +84,7 @@ static int searches_prepare(struct id_fence *f, bool only_due, const struct fenc
         if (store == NULL || store_set_is_removed(stores, i))
             continue;
         chunk_store_health(store, &health);
-        has_returned = node_set_has(&were_down, i) && health.state != STORE_DOWN;
+        has_returned = node_set_has(&were_down, i) && store_health_is_readable(&health);
         if (!is_reachable(&health))
             continue;
         if (only_due && id_fence_is_checked(store, &health) && !has_returned)

@@ -283,7 +283,7 @@ static int node_search(const struct search *s, struct chunk_store *store, struct
     int count, r = 0;
 
     chunk_store_health(store, &health);
-    if (health.state == STORE_DOWN)
+    if (!store_health_is_readable(&health))
         return 0;
     while (r == 0 && !is_full(s)) {
         count = collect_list(store, &after, p->keys, COLLECT_PAGE);

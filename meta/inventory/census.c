@@ -47,7 +47,7 @@ static uint64_t tally_nodes(struct tally *t, const struct chunk_sums *sums,
             continue;
         store_set_health(stores, i, &h);
         t->node[n].is_bucket = h.place == VS_PLACE_BUCKET;
-        if (h.state == STORE_DOWN)
+        if (!store_health_is_readable(&h))
             t->node[n].has = store_set_is_removed(stores, i) ? HAS_NOTHING : HAS_AWAY;
         else if (missing[n] == 0)
             t->node[n].has = HAS_ALL;

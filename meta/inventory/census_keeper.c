@@ -35,6 +35,7 @@ static void view_take(struct census_view *v, struct store_set *stores,
 {
     v->source = sums != NULL ? (uint64_t)sums->pid << 32 | sums->inc : 0;
     v->hardware = v->contents = 0;
+    v->has_unheard = false;
     for (unsigned n = 0; sums != NULL && n <= NODES_MAX; n++)
         digest_add(&v->contents, sums->node[n].named.digest);
     for (unsigned i = 0; i < stores->count; i++) {
@@ -42,9 +43,11 @@ static void view_take(struct census_view *v, struct store_set *stores,
         struct store_health h;
 
         store_set_health(stores, i, &h);
-        digest_add(&v->hardware, (h.state == STORE_DOWN) + 2 * store_set_is_removed(stores, i));
+        digest_add(&v->hardware,
+                   (!store_health_is_readable(&h)) + 2 * store_set_is_removed(stores, i));
+        v->has_unheard |= h.state == STORE_UNHEARD && !store_set_is_removed(stores, i);
         v->held[n] = (struct store_held){ .run = 0 };
-        if (h.state == STORE_DOWN)
+        if (!store_health_is_readable(&h))
             continue;
         digest_add(&v->hardware, store_domain(&stores->entries[i], i));
         digest_add(&v->hardware, h.machine);
@@ -242,6 +245,8 @@ static int report_try(struct census_keeper *k, struct census_look *l, enum censu
     need = has_sums ? count_refine(k, l, &doubt, ret) : count_without_sums(k, l, ret);
     if (count_complete(k, l, need, mode, began_ns, ret) && may_wait && census_survey_await(k))
         return 1;
+    if (l->view.has_unheard && ret->census.lost > 0) /* Those nodes may have the chunks. */
+        ret->result = CENSUS_UNKNOWN;
     report_finish(k, l, mode, ret);
     return 0;
 }

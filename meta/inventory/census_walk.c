@@ -19,7 +19,7 @@ void census_tally_init(struct census_tally *t, struct store_set *stores)
         struct store_health h;
 
         store_set_health(stores, i, &h);
-        t->nodes_away += h.state == STORE_DOWN && !store_set_is_removed(stores, i);
+        t->nodes_away += !store_health_is_readable(&h) && !store_set_is_removed(stores, i);
     }
 }
 

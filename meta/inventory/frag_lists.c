@@ -38,7 +38,7 @@ int frag_lists_open(struct frag_lists *l, struct store_set *stores, uint32_t pag
 
         store_set_health(stores, i, &h);
         s->node = stores->entries[i].node;
-        if (h.state != STORE_DOWN)
+        if (store_health_is_readable(&h))
             s->store = store_set_get(stores, s->node);
         s->is_away = s->store == NULL && !store_set_is_removed(stores, i);
         s->is_unlisted = h.is_unlisted;

@@ -88,7 +88,7 @@ int node_admin_mark_store(struct store_set *stores, uint32_t node, bool is_remov
 
     if (store != NULL)
         chunk_store_health(store, &h);
-    if (h.state == STORE_DOWN || h.is_hung)
+    if (!store_health_is_readable(&h) || h.is_hung)
         return -VS_EDOWN;
     return chunk_store_set_removed(store, is_removed);
 }

@@ -134,7 +134,7 @@ static bool has_moved(struct node_follow *w, const struct ns_node *node, unsigne
         strcmp(node->path, store_set_path(w->config.stores, i, path)) == 0)
         return false;
     store_set_health(w->config.stores, i, &h);
-    return h.state == STORE_DOWN;
+    return !store_health_is_readable(&h);
 }
 
 static void follow(struct node_follow *w, const struct ns_node *node, const struct health_now *now)

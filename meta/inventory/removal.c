@@ -322,7 +322,7 @@ int removal_count_fragments(const struct ns_node *node, uint64_t *ret)
     if (r == 0 && c->own_stores.count == 1)
         store_set_health(&c->own_stores, 0, &h);
     check_free(c);
-    if (h.state == STORE_DOWN)
+    if (!store_health_is_readable(&h))
         return r < 0 ? r : -VS_EDOWN;
     *ret = h.fragments;
     return 0;

@@ -190,7 +190,7 @@ void tolerance_map_init(struct tolerance_map *m, struct store_set *stores)
         struct store_health h;
 
         store_set_health(stores, i, &h);
-        if (h.state == STORE_DOWN || store_set_is_removed(stores, i))
+        if (!store_health_is_readable(&h) || store_set_is_removed(stores, i))
             continue;
         (void)placement_add_on(&map, h.machine, i + 1, store_domain(&stores->entries[i], i),
                                h.place, 1, true); /* It fits, and its number is new. */

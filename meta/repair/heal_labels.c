@@ -25,7 +25,7 @@ void heal_labels_update(struct heal *h, int64_t now_ns)
 
         store_set_health(stores, i, &health);
         digest = digest_of_serial(&health.condition);
-        if (health.state == STORE_DOWN || digest == h->label_digests[i])
+        if (!store_health_is_readable(&health) || digest == h->label_digests[i])
             continue;
         if (disk_label_record(h->config.meta, h->config.clock, stores->entries[i].name,
                               &health.condition) < 0) {

@@ -141,8 +141,8 @@ void heal_get_report(struct heal *h, struct repair_report *ret)
         corrupt += health.corrupt_records;
         if (store_set_is_removed(h->config.stores, i))
             continue;
-        up += health.state != STORE_DOWN;
-        has_unheard = has_unheard || health.is_unheard;
+        up += store_health_is_readable(&health);
+        has_unheard = has_unheard || health.state == STORE_UNHEARD;
     }
     VS_LOCK_SCOPE(&h->lock);
     *ret = h->report;

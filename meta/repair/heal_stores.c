@@ -16,10 +16,10 @@ static enum heal_store state_of(const struct store_set_entry *e, const struct st
                                 int64_t down_ns, int64_t repair_after_ns)
 {
     enum store_takes takes = (enum store_takes)atomic_load(&e->takes);
+    const bool is_overdue = h->state == STORE_DOWN && down_ns >= repair_after_ns;
 
-    if (h->state == STORE_DOWN)
-        return takes == STORE_REMOVED || down_ns >= repair_after_ns ? HEAL_STORE_GONE
-                                                                    : HEAL_STORE_AWAY;
+    if (!store_health_is_readable(h))
+        return takes == STORE_REMOVED || is_overdue ? HEAL_STORE_GONE : HEAL_STORE_AWAY;
     return takes >= STORE_TAKES_NOTHING ? HEAL_STORE_LEAVING : HEAL_STORE_UP;
 }
 
@@ -122,11 +122,11 @@ bool heal_stores_look(struct heal_stores *s, struct store_set *set, int64_t repa
                                       .domain = store_domain(e, i),
                                       .down_since_ns = was.down_since_ns,
                                       .corrupt_records = h.corrupt_records };
-        if (h.state != STORE_DOWN)
+        if (store_health_is_readable(&h))
             n->down_since_ns = 0;
         else if (n->down_since_ns == 0)
             n->down_since_ns = now_ns;
-        wait_ns = gone_after_ns(s, i, h.state == STORE_DOWN, repair_after_ns);
+        wait_ns = gone_after_ns(s, i, !store_health_is_readable(&h), repair_after_ns);
         n->state = state_of(e, &h, now_ns - n->down_since_ns, wait_ns);
         n->gone_at_ns = wait_ns < INT64_MAX - now_ns ? n->down_since_ns + wait_ns : INT64_MAX;
         n->takes_data =

@@ -194,7 +194,7 @@ void store_http_health_start(struct store_http *s)
     VS_LOCK_SCOPE(&s->lock);
 
     health_down(s, "has not responded yet", &s->health);
-    s->health.is_unheard = true;
+    s->health.state = STORE_UNHEARD;
     s->timer.fn = poll_timer;
     s->polling = true;
     poll_send_locked(s);
@@ -221,7 +221,7 @@ void store_http_check_health_now(struct store_http *s)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    if (!s->stopping && s->health.state != STORE_DOWN && !s->poll_sent &&
+    if (!s->stopping && store_health_is_readable(&s->health) && !s->poll_sent &&
         vs_exec_cancel_after(s->config.exec, &s->timer) == 1)
         poll_send_locked(s);
 }

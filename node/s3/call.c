@@ -149,7 +149,7 @@ static bool call_is_over_locked(const struct s3_call *c, int64_t now_ns)
     const struct s3_store *s = c->store;
 
     return s->stopping || c->is_cancelled ||
-           (c->sent > 0 && (now_ns >= c->until_ns || (s->is_hurried && s->state == STORE_DOWN)));
+           (c->sent > 0 && (now_ns >= c->until_ns || (s->is_hurried && s->state != STORE_UP)));
 }
 
 static void call_timer(struct vs_job *job);

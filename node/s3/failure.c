@@ -52,7 +52,7 @@ void s3_failure_record(const struct s3_call *c, enum s3_failure_kind kind,
     if (s->looks_begun == 0) /* The store is only being formatted or identified. */
         return;
     if (!outlasts_outage(c->verdict) &&
-        (s->state == STORE_DOWN || (f->is_set && outlasts_outage(f->verdict))))
+        (s->state != STORE_UP || (f->is_set && outlasts_outage(f->verdict))))
         return;
     is_new = !f->is_set || f->verdict != c->verdict;
     if (!f->is_set) {

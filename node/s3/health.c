@@ -41,7 +41,7 @@ static int64_t pause_locked(const struct s3_store *s)
     int64_t failed = VS_NS_PER_S << (s->looks_failed < 10 ? s->looks_failed : 10);
     int64_t due_ns = s3_failures_due_ns_locked(s), now_ns = vs_now_ns(s->config.clock);
 
-    if (s->state == STORE_DOWN)
+    if (s->state != STORE_UP)
         return failed / 2 < usual ? failed / 2 : usual;
     if (due_ns <= now_ns) /* The look that has just ended starts that request. */
         return VS_NS_PER_S < usual ? VS_NS_PER_S : usual;
@@ -59,7 +59,7 @@ void s3_health_check(struct s3_store *s, bool is_success)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    if (s->looks_begun > 0 && (is_success ? s->silent_since_ns != 0 : s->state != STORE_DOWN))
+    if (s->looks_begun > 0 && (is_success ? s->silent_since_ns != 0 : s->state == STORE_UP))
         look_plan_locked(s, 0);
 }
 
@@ -164,7 +164,7 @@ void s3_health_start(struct s3_store *s)
 {
     VS_LOCK_SCOPE(&s->lock);
 
-    s->state = STORE_DOWN;
+    s->state = STORE_UNHEARD;
     snprintf(s->why, sizeof(s->why), "The object store %.60s has not responded yet.",
              s->place.origin);
     s->silent_since_ns = vs_now_ns(s->config.clock);

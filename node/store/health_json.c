@@ -11,9 +11,10 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-static const char *const state_words[] = {
-    [STORE_UP] = "up", [STORE_READONLY] = "readonly", [STORE_DOWN] = "down"
-};
+static const char *const state_words[] = { [STORE_UP] = "up",
+                                           [STORE_READONLY] = "readonly",
+                                           [STORE_DOWN] = "down",
+                                           [STORE_UNHEARD] = "down" };
 
 struct member {
     const char *key;

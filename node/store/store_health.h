@@ -16,6 +16,9 @@ enum store_state {
     STORE_UP,
     STORE_READONLY, /* serves reads and deletes, refuses puts */
     STORE_DOWN,
+    /* The first health request to its node or bucket has not ended. It cannot be used yet, but it
+     * is no reason for a repair, an error in the log, or a report of a loss. */
+    STORE_UNHEARD,
 };
 
 /* The chunk fragments of a store, for a comparison with the metadata. */
@@ -40,8 +43,6 @@ struct store_health {
     enum store_state state;
     enum vs_place place; /* VS_PLACE_ANY: not known */
     char why[256];       /* reason as a sentence; "" when the store is up and not failing */
-    /* It is down only because its first health request has not ended yet. */
-    bool is_unheard;
     /* It responds, but some requests fail, such as reads of archived objects. `why` has the error
      * code of the server. This ends when such a request succeeds. */
     bool is_failing;
@@ -88,6 +89,11 @@ struct store_health {
 static inline uint8_t store_scrub_percent(uint64_t done_bytes, uint64_t total_bytes)
 {
     return done_bytes < total_bytes ? (uint8_t)(done_bytes * 100 / total_bytes) : 99;
+}
+
+static inline bool store_health_is_readable(const struct store_health *h)
+{
+    return h->state == STORE_UP || h->state == STORE_READONLY;
 }
 
 static inline bool store_health_is_writable(const struct store_health *h)

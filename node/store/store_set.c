@@ -225,7 +225,7 @@ unsigned store_set_readable_count(struct store_set *set)
         struct store_health health;
 
         store_set_health(set, i, &health);
-        readable += health.state != STORE_DOWN;
+        readable += store_health_is_readable(&health);
     }
     return readable;
 }

@@ -117,7 +117,7 @@ static void describe_health(const struct chunk_fetch *f, unsigned entry, struct 
     store_set_health(f->env->stores, entry, &h);
     if (store->ops->cancel == NULL)
         return;
-    p->is_down = h.state == STORE_DOWN;
+    p->is_down = !store_health_is_readable(&h);
     p->is_bucket = h.place == VS_PLACE_BUCKET;
 }
 

@@ -238,5 +238,9 @@ enum store_state data_rig_state(struct data_rig *r, unsigned i)
     struct store_health h;
 
     store_set_health(&r->fs.stores, i, &h);
+    if (h.state == STORE_UNHEARD) {
+        store_set_refresh(&r->fs.stores, 120 * VS_NS_PER_S);
+        store_set_health(&r->fs.stores, i, &h);
+    }
     return h.state;
 }

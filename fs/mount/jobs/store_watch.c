@@ -29,6 +29,12 @@ struct store_watch {
     bool is_data_hidden; /* at the last check */
 };
 
+/* A node that has just joined is unheard for a moment, and then up. */
+static bool is_news(enum store_state was, enum store_state is)
+{
+    return is != was && is != STORE_UNHEARD && !(was == STORE_UNHEARD && is == STORE_UP);
+}
+
 static void watch_log(const struct store_set *set, unsigned i, const struct store_health *h)
 {
     const char *name = set->entries[i].name;
@@ -88,7 +94,7 @@ static void watch_check(struct store_watch *w, bool say)
         if (!node_set_has(&unaudited, i))
             node_set_remove(&w->audits_started, i);
         store_set_health(&w->fs->stores, i, &h);
-        if (say && h.state != w->state[i])
+        if (say && is_news((enum store_state)w->state[i], h.state))
             watch_log(&w->fs->stores, i, &h);
         if (say && h.state == STORE_UP && w->fs->collect != NULL)
             watch_audit(w, i, w->state[i] != STORE_UP || (w->was_failing[i] && !h.is_failing));
@@ -96,7 +102,7 @@ static void watch_check(struct store_watch *w, bool say)
             watch_leftovers(w, i, &h);
         w->state[i] = (uint8_t)h.state;
         w->was_failing[i] = h.is_failing;
-        w->away[i] = h.state == STORE_DOWN ? w->away[i] + 1 : 0;
+        w->away[i] = !store_health_is_readable(&h) ? w->away[i] + 1 : 0;
     }
 }
 

@@ -19,7 +19,8 @@ static bool has_all_fragments(struct store_set *stores, const struct chunk_sums 
         struct store_health health;
 
         store_set_health(stores, i, &health);
-        if (node > NODES_MAX || health.state == STORE_DOWN || store_set_is_removed(stores, i))
+        if (node > NODES_MAX || !store_health_is_readable(&health) ||
+            store_set_is_removed(stores, i))
             continue;
         if (health.is_unlisted || health.held.run == 0)
             held[node] = UINT64_MAX; /* It does not report what it holds. */

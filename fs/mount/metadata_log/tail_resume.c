@@ -65,7 +65,7 @@ static bool has_node_down(struct store_set *set)
         struct store_health health;
 
         store_set_health(set, i, &health);
-        if (health.state == STORE_DOWN && !store_set_is_removed(set, i))
+        if (!store_health_is_readable(&health) && !store_set_is_removed(set, i))
             return true;
     }
     return false;

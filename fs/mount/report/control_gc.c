@@ -85,7 +85,7 @@ static int check_absent_nodes(struct vsfs *fs, char *why)
         if (store_set_is_removed(&fs->stores, i) || salvage_mark_examined(&mark, e->node) > 0)
             continue;
         store_set_health(&fs->stores, i, &health);
-        if (health.state == STORE_DOWN)
+        if (!store_health_is_readable(&health))
             return vs_explain(-EBUSY, why,
                               "gc: node %s may have files that the recovery could not read, so "
                               "nothing was deleted; connect it, unmount, and run vstackfs recover; "

@@ -132,11 +132,11 @@ static void name_missing(struct drill *d, char text[NAMES_BYTES])
 
         store_set_health(&d->fs->stores, i, &h);
         if (store_set_is_removed(&d->stores, i) ||
-            (h.state != STORE_DOWN && atomic_load(&d->stores.entries[i].store) != NULL))
+            (store_health_is_readable(&h) && atomic_load(&d->stores.entries[i].store) != NULL))
             continue;
         len += (size_t)snprintf(text + len, NAMES_BYTES - len, "%s%s%s", len > 0 ? ", " : "",
                                 d->stores.entries[i].name,
-                                h.state == STORE_DOWN ? " (down already)" : "");
+                                !store_health_is_readable(&h) ? " (down already)" : "");
     }
 }
 

@@ -56,7 +56,7 @@ static void sample_take(struct vsfs *fs, struct sample *s)
         struct node_view v;
 
         store_set_health(&fs->stores, i, &h);
-        if (h.state == STORE_DOWN || store_set_is_removed(&fs->stores, i))
+        if (!store_health_is_readable(&h) || store_set_is_removed(&fs->stores, i))
             continue;
         store_set_look(&fs->stores, i, 0, false, &v);
         if (v.latency_ms == 0) /* no small reads yet */

@@ -6,6 +6,7 @@
 #include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
+#include "node/store/health_json.h"
 #include <stdio.h>
 
 #define DEFAULT_DATA_SHARE 0.6 /* of rs:3+2 */
@@ -30,7 +31,7 @@ static int64_t disk_free(const struct store_health *health, unsigned i)
     int64_t most = -1;
 
     for (unsigned n = 0; n < i; n++)
-        if (health[n].state != STORE_DOWN && health[n].device == health[i].device &&
+        if (store_health_is_readable(&health[n]) && health[n].device == health[i].device &&
             (int64_t)health[n].free_bytes > most)
             most = (int64_t)health[n].free_bytes;
     return most;
@@ -38,9 +39,6 @@ static int64_t disk_free(const struct store_health *health, unsigned i)
 
 static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
 {
-    static const char *const states[] = {
-        [STORE_UP] = "up", [STORE_READONLY] = "readonly", [STORE_DOWN] = "down"
-    };
     unsigned count = fs->stores.count;
     VS_AUTO_FREE struct store_health *health = calloc(count + 1, sizeof(*health));
     struct vs_json *list = health != NULL ? vs_json_array() : NULL;
@@ -63,11 +61,11 @@ static struct vs_json *space_stores(struct vsfs *fs, struct room *all)
         }
         store = vs_json_object();
         vs_json_set_text(store, "id", fs->stores.entries[i].name);
-        vs_json_set_text(store, "state", states[h->state]);
+        vs_json_set_text(store, "state", store_state_text(h->state));
         room_json(&r, store);
         vs_json_add(list, store);
         all->is_node_missing |= h->state != STORE_UP;
-        if (h->state == STORE_DOWN)
+        if (!store_health_is_readable(h))
             continue;
         counted = disk_free(health, i);
         all->used += r.used;

@@ -121,12 +121,12 @@ static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *faile
             continue;
         store_set_health(&fs->stores, i, &h);
         *ret_bytes += h.payload_bytes;
-        if (failed != NULL && h.state == STORE_DOWN)
+        if (failed != NULL && !store_health_is_readable(&h))
             disk_condition_from_json(failed, &h.condition);
         node = status_node(fs, i, &h);
         if (vs_json_get_u64(failed, "stored_bytes", &stored_bytes) == 0)
             vs_json_set_u64(node, "stored_bytes", stored_bytes);
-        if (h.state == STORE_DOWN && hidden_by != NULL)
+        if (!store_health_is_readable(&h) && hidden_by != NULL)
             vs_json_set_text(node, "hidden_by", hidden_by);
         vs_json_add(nodes, node);
     }

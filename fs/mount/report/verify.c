@@ -149,8 +149,9 @@ static int scrub_node(struct vsfs *fs, unsigned i)
     struct store_health h;
 
     store_set_health(&fs->stores, i, &h);
-    return h.state == STORE_DOWN ? -VS_EDOWN
-                                 : chunk_store_scrub(atomic_load(&fs->stores.entries[i].store));
+    return !store_health_is_readable(&h)
+               ? -VS_EDOWN
+               : chunk_store_scrub(atomic_load(&fs->stores.entries[i].store));
 }
 
 int verify_start_scrub(struct vsfs *fs, const char *name, struct vs_json *answer,

@@ -247,7 +247,7 @@ static void await_first_reports(struct vsfs *fs)
         struct store_health h;
 
         store_set_health(&fs->stores, i, &h);
-        if (h.state == STORE_DOWN && store_expected(fs->nodes, e))
+        if (!store_health_is_readable(&h) && store_expected(fs->nodes, e))
             chunk_store_health_wait(store, chunk_store_health_ask(store), deadline_ns);
     }
 }
@@ -264,8 +264,8 @@ unsigned data_cluster_wait(struct vsfs *fs)
             struct store_health h;
 
             store_set_health(&fs->stores, i, &h);
-            late = late ||
-                   (h.state == STORE_DOWN && store_expected(fs->nodes, &fs->stores.entries[i]));
+            late = late || (!store_health_is_readable(&h) &&
+                            store_expected(fs->nodes, &fs->stores.entries[i]));
         }
         if (late)
             nanosleep(&(struct timespec){ .tv_nsec = WAIT_STEP_NS }, NULL);

@@ -309,7 +309,7 @@ void data_dir_note_devices(struct vsfs *fs)
         struct store_health h;
 
         store_set_health(&fs->stores, i, &h);
-        if (h.state == STORE_DOWN)
+        if (!store_health_is_readable(&h))
             continue;
         disks = store_health_disks(&h);
         for (unsigned n = 0; n < disks.count; n++)

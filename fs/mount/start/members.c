@@ -45,7 +45,7 @@ static bool observe(void *host, const struct ns_node *node, struct health_now *r
     }
     *ret = (struct health_now){ .has_reported = true, .fragments = h.fragments };
     /* A store whose directory was deleted seems to be up until it is written to. */
-    if (h.state == STORE_DOWN ||
+    if (!store_health_is_readable(&h) ||
         (fs->nodes == NULL && !s3_place_is(path) && !is_in(fs, node, path)))
         ret->state = HEALTH_DOWN;
     return h.is_immutable;
@@ -72,7 +72,7 @@ static int attach(void *host, struct ns_node *node, const char *place, char *why
     store_set_reopened(&fs->stores, i, place);
     retry_store_check(atomic_load(&fs->stores.entries[i].store));
     store_set_health(&fs->stores, i, &h);
-    if (h.state == STORE_DOWN)
+    if (!store_health_is_readable(&h))
         return vs_explain(-VS_EDOWN, why,
                           "%s holds node %s of this library, but cannot be opened (%s); keep its "
                           "files: it is retried every second",

@@ -238,7 +238,7 @@ static bool needs_no_audit(struct vsfs *fs, unsigned i, const struct chunk_sums 
     struct store_health h;
 
     store_set_health(&fs->stores, i, &h);
-    return sums != NULL && sums->is_complete && node <= NODES_MAX && h.state != STORE_DOWN &&
+    return sums != NULL && sums->is_complete && node <= NODES_MAX && store_health_is_readable(&h) &&
            !h.is_unlisted && frag_sum_same(&h.held.sum, &sums->node[node].named);
 }
 

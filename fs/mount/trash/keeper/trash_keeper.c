@@ -192,7 +192,7 @@ static struct yield_reading device_read(struct store_set *set, uint64_t device,
         struct store_health h;
 
         store_set_health(set, i, &h);
-        if (h.state == STORE_DOWN || h.device != device || store_set_is_removed(set, i))
+        if (!store_health_is_readable(&h) || h.device != device || store_set_is_removed(set, i))
             continue;
         *ret_node = set->entries[i].name;
         free_bytes = h.free_bytes > free_bytes ? h.free_bytes : free_bytes;

@@ -28,6 +28,7 @@ struct node {
     struct sync_store inner;
     struct chunk_store *twist;
     _Atomic uint64_t run, machine;
+    _Atomic bool is_unheard;
 };
 
 struct fixture {
@@ -43,6 +44,8 @@ static void report_held(void *arg, struct store_health *h)
     struct node *n = arg;
     struct frag_key keys[KEYS_MAX];
 
+    if (n->is_unheard)
+        h->state = STORE_UNHEARD;
     h->machine = n->machine;
     h->held = (struct store_held){ .run = n->run };
     for (int damaged = 0; damaged < 2; damaged++) {
@@ -184,6 +187,18 @@ static void uploads_damage_and_a_node_that_is_down_need_no_survey(void **state)
     assert_int_equal(store_twist_lists(f->node[2].twist), 0);
 }
 
+static void no_loss_is_reported_while_a_node_is_unheard(void **state)
+{
+    struct fixture *f = *state;
+
+    f->node[2].is_unheard = true;
+    for (unsigned i = 2; i < 5; i++)
+        store_mem_set_down(f->rig->stores[i], true);
+    assert_true(get(f).result == CENSUS_UNKNOWN);
+    f->node[2].is_unheard = false;
+    await_count(f, 0, CHUNKS);
+}
+
 static void a_node_with_too_few_fragments_is_reported_at_once(void **state)
 {
     struct fixture *f = *state;
@@ -307,6 +322,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(the_sums_agree_with_a_survey_whichever_nodes_are_down),
         TEST(uploads_damage_and_a_node_that_is_down_need_no_survey),
+        TEST(no_loss_is_reported_while_a_node_is_unheard),
         TEST(a_node_with_too_few_fragments_is_reported_at_once),
         TEST(garbage_hides_no_loss_on_a_node_that_was_restarted),
         TEST(a_survey_finds_and_describes_chunks_that_several_nodes_have_lost),

@@ -115,6 +115,19 @@ static void a_store_that_was_gone_before_a_restart_is_not_waited_for_again(void 
     assert_int_equal(stores.at[0].state, HEAL_STORE_AWAY);
 }
 
+static void a_store_that_is_unheard_is_not_repaired(void **state)
+{
+    (void)state;
+    node_set_add(&stores.was_gone, 0);
+    health.state = STORE_UNHEARD;
+    look(1);
+    look(100);
+    assert_int_equal(stores.at[0].state, HEAL_STORE_AWAY);
+    health.state = STORE_DOWN;
+    assert_true(look(101));
+    assert_int_equal(stores.at[0].state, HEAL_STORE_GONE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +137,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_short_outage_keeps_the_layout, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_store_that_was_gone_before_a_restart_is_not_waited_for_again, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_store_that_is_unheard_is_not_repaired, set_up, tear_down),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -213,7 +213,7 @@ static void health_of_a_silent_node_does_not_block(void **state)
     for (unsigned i = 0; i < 1000; i++)
         chunk_store_health(silent, &h);
     assert_timely(vs_now_ns(&vs_clock_system) - began_ns <= 5 * VS_NS_PER_S);
-    assert_int_equal(h.state, STORE_DOWN);
+    assert_false(store_health_is_readable(&h));
     f->ss.s = silent;
     wait_health(f, "cannot be reached");
     f->ss.s = swap;

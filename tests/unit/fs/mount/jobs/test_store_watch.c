@@ -109,6 +109,22 @@ static void every_change_is_said_once(void **state)
     assert_int_equal(times_said(x, "node"), 3);
 }
 
+static void a_store_that_is_unheard_is_no_news_until_it_fails(void **state)
+{
+    struct fixture *x = *state;
+    const enum store_state states[] = { STORE_UNHEARD, STORE_UP, STORE_UNHEARD };
+
+    assert_int_equal(store_watch_start(&x->w, &x->rig.fs), 0);
+    for (unsigned n = 0; n < 3; n++) {
+        x->state = states[n];
+        later(x);
+    }
+    assert_int_equal(times_said(x, "node"), 0);
+    x->state = STORE_DOWN;
+    later(x);
+    assert_int_equal(times_said(x, "error node 1"), 1);
+}
+
 /* The start has said it. */
 static void what_is_down_from_the_start_is_not_said_again(void **state)
 {
@@ -174,6 +190,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(every_change_is_said_once),
+        TEST(a_store_that_is_unheard_is_no_news_until_it_fails),
         TEST(what_is_down_from_the_start_is_not_said_again),
         TEST(a_store_that_is_not_emptied_any_further_is_audited),
         TEST(a_store_whose_damage_is_not_repaired_is_audited),
