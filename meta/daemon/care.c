@@ -4,14 +4,16 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/http/client.h"
+#include "common/os/min_timeout.h"
 #include "common/os/worker.h"
 #include "meta/fence/id_fence.h"
 #include "meta/inventory/node_follow.h"
 #include "node/remote/store_http.h"
 #include <stdio.h>
 
-#define HTTP_THREADS 2
-#define OPS_THREADS  1 /* for the list of nodes */
+#define HTTP_THREADS   2
+#define OPS_THREADS    1 /* for the list of nodes */
+#define HEALTH_WAIT_NS (2 * VS_NS_PER_S)
 
 /* What only the leader needs: connections to all storage nodes, and the repair. */
 struct leader_work {
@@ -30,7 +32,14 @@ struct meta_care {
     struct leader_work *work; /* NULL while this replica is not the leader; guarded by `lock` */
     pthread_mutex_t maintenance_lock; /* the repair takes it, so it is never held in a call */
     struct maintenance maintenance;
+    _Atomic bool wants_health;
 };
+
+void meta_care_want_health(struct meta_care *c)
+{
+    if (c != NULL)
+        c->wants_health = true;
+}
 
 void meta_care_set_maintenance(struct meta_care *c, const struct maintenance *m)
 {
@@ -140,8 +149,11 @@ static void care_turn(struct vs_worker *p)
     struct leader_work *w = NULL;
 
     /* Only this function changes c->work, so it may read it without the lock. */
-    if (leads && c->work != NULL)
+    if (leads && c->work != NULL) {
+        if (atomic_exchange(&c->wants_health, false))
+            store_set_refresh(&c->work->stores, vs_timeout_ns(HEALTH_WAIT_NS));
         id_fence_poll(c->work->fence);
+    }
     if (leads == (c->work != NULL))
         return;
     if (leads)

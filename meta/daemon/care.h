@@ -30,6 +30,8 @@ int meta_care_start(struct meta_care **ret, const struct meta_care_config *confi
 void meta_care_report(struct meta_care *c, struct repair_report *ret);
 /* Do not rebuild the fragments of these nodes while they are down. `c` may be NULL. */
 void meta_care_set_maintenance(struct meta_care *c, const struct maintenance *m);
+/* Let the next turn ask every node for its health, and wait for the answers. `c` may be NULL. */
+void meta_care_want_health(struct meta_care *c);
 void meta_care_stop(struct meta_care *c); /* NULL is allowed. */
 
 #endif

@@ -192,6 +192,7 @@ int meta_nodes_start(struct meta_nodes **ret, struct meta_client *meta,
         return -ENOMEM;
     }
     vs_worker_start(&n->worker, "vs-nodes", 0, HEALTH_TICK_MS * VS_NS_PER_MS, nodes_run);
+    vs_worker_keep_pace(&n->worker); /* It measures the silence of the nodes. */
     *ret = n;
     return 0;
 }

@@ -4,8 +4,10 @@
 #include "common/cluster/identity_update.h"
 #include "common/cluster/x509.h"
 #include "common/http/revoked.h"
+#include "common/http/workers_route.h"
 #include "meta/client/wire.h"
 #include "meta/daemon/addresses.h"
+#include "meta/daemon/care.h"
 #include "meta/daemon/history_admit.h"
 
 /* The routes whose requests wait for the metadata, each on its own thread. */
@@ -34,6 +36,14 @@ WAITS(meta_members_revoked)
 WAITS(meta_members_revoke)
 WAITS(meta_members_certificate)
 WAITS(meta_members_authority)
+
+static void meta_workers_run(struct http_req *q)
+{
+    const struct meta_server *m = http_req_arg(q);
+
+    meta_care_want_health(m->care);
+    workers_route_run(q);
+}
 
 #define READERS (HTTP_ROLE_CLIENT | HTTP_ROLE_VIEWER | HTTP_ROLE_META)
 
@@ -209,6 +219,10 @@ const struct http_route meta_routes[] = {
       .body_bytes_max = ADDRESSES_BYTES_MAX,
       .begin = meta_history_admit_client,
       .run = meta_addresses_run },
+    { .path = WORKERS_ROUTE_PATH,
+      .callers = HTTP_ROLE_CLIENT,
+      .methods = HTTP_POST,
+      .run = meta_workers_run },
     { .path = "/changes",
       .callers = READERS,
       .methods = HTTP_GET,

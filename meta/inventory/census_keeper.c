@@ -243,10 +243,10 @@ static int report_try(struct census_keeper *k, struct census_look *l, enum censu
         return r;
     VS_LOCK_SCOPE(&k->lock);
     need = has_sums ? count_refine(k, l, &doubt, ret) : count_without_sums(k, l, ret);
-    if (count_complete(k, l, need, mode, began_ns, ret) && may_wait && census_survey_await(k))
+    if (l->view.has_unheard && has_sums && doubt.lost_max > 0)
+        ret->result = CENSUS_UNKNOWN; /* Not even a survey would know what those nodes have. */
+    else if (count_complete(k, l, need, mode, began_ns, ret) && may_wait && census_survey_await(k))
         return 1;
-    if (l->view.has_unheard && ret->census.lost > 0) /* Those nodes may have the chunks. */
-        ret->result = CENSUS_UNKNOWN;
     report_finish(k, l, mode, ret);
     return 0;
 }

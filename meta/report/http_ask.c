@@ -29,13 +29,13 @@ static void ask_start(struct http_client *client, struct http_ask *a)
     if (a->status < 0)
         return;
     a->req = (struct http_request){
-        .method = HTTP_GET,
+        .method = a->is_post ? HTTP_POST : HTTP_GET,
         .path = a->path,
         .body = a->body,
         .body_cap = sizeof(a->body),
         /* A server hands the connection to its quick threads, where other requests are slow. With
          * TLS it chooses by the host name, and the connection is an ordinary one. */
-        .own_connection = !http_origin_is_tls(a->origin),
+        .own_connection = !a->is_post && !http_origin_is_tls(a->origin),
         .timeout_ms = vs_timeout_ms(a->timeout_ms),
         .done = ask_done,
     };

@@ -17,6 +17,7 @@ struct http_ask {
     /* address such as "http://127.0.0.1:7001"; with "" the status is -ENOENT */
     const char *origin;
     const char *path;     /* path of the report, such as "/health" */
+    bool is_post;         /* send POST, without a body, instead of GET */
     unsigned timeout_ms;  /* time for the answer, at least 1; vs_timeout_ms() raises it */
     int status;           /* result: 0; -EBADMSG: the answer is no report; errors of http_client */
     struct vs_json *json; /* result if `status` is 0; the caller frees it */

@@ -8,6 +8,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "common/http/workers_route.h"
 #include "node/daemon/mark_route.h"
 
 #include <stdarg.h>
@@ -72,6 +73,10 @@ const struct http_route node_routes[] = {
       .callers = HTTP_ROLE_CLIENT,
       .methods = HTTP_POST,
       .run = scrub_run },
+    { .path = WORKERS_ROUTE_PATH,
+      .callers = HTTP_ROLE_CLIENT,
+      .methods = HTTP_POST,
+      .run = workers_route_run },
     { .path = NODE_ACKNOWLEDGE_PATH,
       .callers = HTTP_ROLE_CLIENT,
       .methods = HTTP_POST,

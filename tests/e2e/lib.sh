@@ -353,8 +353,8 @@ vs() {
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" 2>>"$CASE_DIR/vstackfs.err"
 }
 
-# run_workers: the mount finishes its background work now (fs/mount/jobs/run_workers.h). What a case checks next is a
-# final state, whereas a poll can see the state from before the work. The daemons of a cluster are not involved.
+# run_workers: the mount and its cluster finish their background work now (fs/mount/report/run_workers.h). What a case checks next is a
+# final state, whereas a poll can see the state from before the work.
 run_workers() {
     local control response
     exec {control}<>"$MNT/.vstack/control"

@@ -27,7 +27,7 @@
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see
  * fs/mount/alerts/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
- *                  {"command":"run-workers"}: see fs/mount/jobs/run_workers.h
+ *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -37,7 +37,6 @@
 #include "fs/mount/alerts/alert.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
-#include "fs/mount/jobs/run_workers.h"
 #include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
@@ -47,6 +46,7 @@
 #include "fs/mount/report/inbox_report.h"
 #include "fs/mount/report/live.h"
 #include "fs/mount/report/metrics.h"
+#include "fs/mount/report/run_workers.h"
 #include "fs/mount/report/status.h"
 #include "fs/mount/report/verify.h"
 #include "fs/mount/start/members.h"

@@ -145,6 +145,11 @@ void data_cluster_stop(struct vsfs *fs)
 
 /* ---- records of the nodes ---- */
 
+struct http_client *data_cluster_client(const struct vsfs *fs)
+{
+    return fs->nodes->client;
+}
+
 const struct cluster_json *data_cluster_file(const struct vsfs *fs)
 {
     return &fs->nodes->file;

@@ -30,6 +30,9 @@ void data_cluster_stop(struct vsfs *fs);
 /* Return the cluster file, which is valid until the stop. */
 const struct cluster_json *data_cluster_file(const struct vsfs *fs);
 
+/* Return the client for requests to its members, which is valid until the stop. */
+struct http_client *data_cluster_client(const struct vsfs *fs);
+
 /* Say whether a node of this cluster has fragments; `path` names it. */
 bool data_cluster_used(const struct vsfs *fs, char path[256]);
 /* Make the record of the node number `n`, from 1 on, for a new cluster. The node must have answered

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The request run-workers finishes a mount's background work. It deletes nothing early, and other users cannot send it.
-. "$(dirname "$0")/../lib.sh"
+# The request run-workers finishes the background work of a mount or cluster. It deletes nothing early, and other users
+# cannot send it.
+. "$(dirname "$0")/../cluster_lib.sh"
 need_nobody
 
 make_bytes "$WORK/video" $((2 * CHUNK))
@@ -25,3 +26,17 @@ echo "== another user is refused"
 as_nobody ls "$MNT/.vstack" >/dev/null
 refute as_nobody tee "$MNT/.vstack/control" <<<'{"command":"run-workers"}'
 grep -q 'Permission denied' "$CASE_DIR/said"
+vs_umount
+
+echo "== the nodes of a cluster have scrubbed, and its leader has repaired"
+DATA=$CASE_DIR/cluster
+cl_up --nodes 6 --repair-after 1
+cp "$WORK/video" "$MNT/kept"
+finally_is 'all(.nodes[]; .verified_s > 0) | tostring' true
+fullest=$(vs_status '.nodes | max_by(.fragments).id')
+cl_kill9 "$fullest"
+run_workers
+sleep 1 # --repair-after
+finally_is '"\(.chunks_degraded) \(.repair.state)"' "0 idle"
+equal "nodes that are down" "$(vs_status '[.nodes[] | select(.state == "down").id] | join(" ")')" "$fullest"
+same "$WORK/video" "$MNT/kept"

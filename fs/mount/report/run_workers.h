@@ -3,11 +3,12 @@
  * Happy path: videos are described, all workers run until they are idle (common/os/worker.h), the
  * nodes get the metadata log, and the garbage collector deletes what is released. No deadline
  * moves: retention times, leases, --repair-after and the inbox's waiting times stay in force, and
- * so does a deletion hold. The daemons of a cluster are not involved.
+ * so does a deletion hold. In a cluster, each node and replica that responds runs its workers
+ * first. Heartbeats keep their pace, so the list of nodes on a replica may lag.
  *
  * Threads: any, but no worker's function. */
-#ifndef VS_FS_MOUNT_JOBS_RUN_WORKERS_H
-#define VS_FS_MOUNT_JOBS_RUN_WORKERS_H
+#ifndef VS_FS_MOUNT_REPORT_RUN_WORKERS_H
+#define VS_FS_MOUNT_REPORT_RUN_WORKERS_H
 
 #include "common/base/err.h"
 
