@@ -1,5 +1,6 @@
 /* fence_state: the record of the fence, and its decisions. Pure. */
 #include "meta/model/fence_state.h"
+#include "meta/model/trash.h"
 
 #include "common/base/assert.h"
 #include "meta/model/fields.h"
@@ -214,6 +215,8 @@ enum fence_change fence_change_of(const struct ns_entry *e)
     case NS_E_SETXATTR:
     case NS_E_REMOVEXATTR:
         return is_background_xattr(e) ? FENCE_CHANGE_BACKGROUND : FENCE_CHANGE_USER;
+    case NS_E_TRASH:
+        return e->flags == TRASH_OP_SEAL ? FENCE_CHANGE_BACKGROUND : FENCE_CHANGE_USER;
     default:
         return FENCE_CHANGE_USER;
     }

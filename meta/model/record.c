@@ -342,8 +342,9 @@ static const struct record_kind {
     [NS_T_SESSION_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_ABORTED_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_WRITER] = { number_fields, sizeof(uint64_t) },
-    [NS_T_TRASH] = { trash_state_fields, sizeof(struct trash_state) },
-    [NS_T_TRASH_LOG] = { trash_record_fields, sizeof(struct trash_record) },
+    [NS_T_TRASH] = { trash_state_fields, sizeof(struct trash_state), trash_state_seal_fields },
+    [NS_T_TRASH_LOG] = { trash_record_fields, sizeof(struct trash_record),
+                         trash_record_cookie_fields },
     [NS_T_TRASH_INODE] = { trash_inode_fields, sizeof(struct trash_inode) },
     [NS_T_TRASH_RETIRED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_PENDING] = { trash_watch_fields, sizeof(struct trash_watch) },
@@ -389,6 +390,10 @@ static uint8_t format_of(unsigned table, const void *record)
 
     if (table == NS_T_INODE)
         says_more = inode->stamp.run != 0 || inode->stamp.slot != 0;
+    if (table == NS_T_TRASH)
+        says_more = ((const struct trash_state *)record)->seal.seq != 0;
+    if (table == NS_T_TRASH_LOG)
+        says_more = ((const struct trash_record *)record)->cookie != 0;
     if (table == NS_T_STATE && state->has_format_12)
         return STATE_FORMAT_12;
     if (table == NS_T_STATE && state->first_run != 0)

@@ -46,7 +46,7 @@ void trash_record_fields(struct vs_fields *f, void *record)
     vs_field_u8(f, &t->kind);
     vs_field_u8(f, &t->flags);
     vs_field_u8(f, &t->hold);
-    if (t->kind < TRASH_ADDED || t->kind > TRASH_XATTR || t->hold >= TRASH_HOLD_MASS)
+    if (t->kind < TRASH_ADDED || t->kind > TRASH_SEALED || t->hold >= TRASH_HOLD_MASS)
         field_fail(f, -VS_ECORRUPT);
     vs_field_u64(f, &t->ino);
     vs_field_u32(f, &t->mode);
@@ -67,6 +67,13 @@ void trash_record_fields(struct vs_fields *f, void *record)
     vs_field_u64(f, &t->version_ino);
     vs_field_u64(f, &t->id_limit);
     vs_field_u64(f, &t->retired);
+}
+
+void trash_record_cookie_fields(struct vs_fields *f, void *record)
+{
+    struct trash_record *t = record;
+
+    vs_field_u64(f, &t->cookie);
 }
 
 void trash_inode_fields(struct vs_fields *f, void *record)
@@ -116,6 +123,16 @@ void trash_state_fields(struct vs_fields *f, void *record)
     vs_field_u64(f, &s->made_hour);
     for (unsigned n = 0; n < TRASH_MADE_SLOTS; n++)
         vs_field_u32(f, &s->made[n]);
+}
+
+void trash_state_seal_fields(struct vs_fields *f, void *record)
+{
+    struct trash_state *s = record;
+
+    vs_field_u64(f, &s->seal.seq);
+    vs_field_u64(f, &s->seal.cookie);
+    ns_time_fields(f, &s->seal.time);
+    field_bool(f, &s->seal.is_outdated);
 }
 
 /* ---- items and counters ---- */

@@ -49,6 +49,7 @@ enum trash_op {
     TRASH_OP_REDATE = 16,
     TRASH_OP_EXPECT = 17, /* from here on: cluster format 10 */
     TRASH_OP_END_MASS = 18,
+    TRASH_OP_SEAL = 19, /* cluster format 12 */
 };
 
 enum trash_kind {
@@ -58,6 +59,7 @@ enum trash_kind {
     TRASH_REWRITTEN = 4, /* `place` may be unknown */
     TRASH_ATTR = 5,      /* mode, owner or times were set; no `place` */
     TRASH_XATTR = 6,     /* an extended attribute, named by place.name, was set or removed */
+    TRASH_SEALED = 7,    /* no change, but the cut of a snapshot `now`; `ino` is NS_INO_TRASH */
 };
 
 enum trash_flags {
@@ -108,6 +110,9 @@ struct trash_record {
     struct trash_place place, new_place;
     const void *value; /* XATTR: the old one */
     size_t value_len;
+    /* REMOVED and RENAMED, once there is a seal: the cookie of a temporary name that is lost.
+     * SEALED: that of struct trash_seal. */
+    uint64_t cookie;
 };
 
 struct trash_inode {
@@ -136,6 +141,26 @@ struct trash_loss {
     uint64_t library_bytes; /* before the first of them */
 };
 
+/* The last seal (fs/mount/trash/keeper/seal.h). The log does not show when a temporary name was
+ * made, but its cookie does: cookies ascend, and whatever takes over a cookie from before the seal
+ * is logged. Such a name is *sealed*, and has a history like an ordinary one. */
+struct trash_seal {
+    uint64_t seq;    /* of its record; 0: there has never been one */
+    uint64_t cookie; /* the names that existed then have lower ones */
+    struct ns_time time;
+    bool is_outdated; /* A temporary name has been made since, without a record. */
+};
+
+/* The attribute of the root that writers read before a commit. It begins with a time (u64). */
+#define TRASH_SEAL_XATTR     NS_WRITERS_XATTR ".seal"
+#define TRASH_SEAL_TAG_SHIFT 16
+
+/* Return the bits in the flags of a SWAP that say which time its writer has found there. */
+static inline uint32_t trash_seal_tag(uint64_t time_ns)
+{
+    return (uint32_t)(1 + time_ns % UINT16_MAX) << TRASH_SEAL_TAG_SHIFT;
+}
+
 struct trash_state {
     uint32_t days; /* 0: off */
     uint64_t next_seq;
@@ -150,9 +175,11 @@ struct trash_state {
     struct trash_loss losses[TRASH_LOSS_SLOTS]; /* this and the next two: the rule of format 3 */
     uint64_t made_hour;                         /* the newest hour in `made` */
     uint32_t made[TRASH_MADE_SLOTS];            /* new files, by hour modulo TRASH_MADE_SLOTS */
+    struct trash_seal seal;
 };
 
 vs_fields_fn trash_record_fields, trash_inode_fields, trash_watch_fields, trash_state_fields;
+vs_fields_fn trash_record_cookie_fields, trash_state_seal_fields; /* of their second format */
 void trash_losses_fields(struct vs_fields *f, struct trash_loss losses[TRASH_LOSS_SLOTS]);
 
 /* Say whether the record keeps a file or a version that users see in the trash. */

@@ -48,6 +48,16 @@ struct ns_entry trash_op_end_mass(uint64_t held_files)
     return with_count(TRASH_OP_END_MASS, held_files);
 }
 
+struct ns_entry trash_op_seal(void)
+{
+    return with_count(TRASH_OP_SEAL, 0);
+}
+
+uint64_t trash_cut_of(const struct ns_answer *a)
+{
+    return a->first;
+}
+
 struct ns_entry trash_op_expect(uint64_t ino)
 {
     return (struct ns_entry){ .kind = NS_E_TRASH, .flags = TRASH_OP_EXPECT, .ino = ino };

@@ -29,6 +29,9 @@ struct ns_entry trash_op_judge(uint64_t ino, uint64_t version, uint64_t whole_by
 /* Correct the times that a clock which was ahead has left in the log. With `is_confirmed` the user
  * vouches for the present time. Repeat it, unconfirmed, while trash_has_more(). */
 struct ns_entry trash_op_redate(bool is_confirmed);
+/* Log the cut of a snapshot (struct trash_seal). -EOPNOTSUPP: the trash is off. */
+struct ns_entry trash_op_seal(void);
+uint64_t trash_cut_of(const struct ns_answer *a);
 
 /* ---- purging: these never purge what is held, and are repeated while trash_has_more() ---- */
 

@@ -74,6 +74,12 @@ static inline bool ns_trash_has_ages(const struct ns_tx *tx)
     return !ns_entry_is_older_than(tx, 10);
 }
 
+/* The trash logs seals, and keeps the temporary files that they cover (struct trash_seal). */
+static inline bool ns_trash_has_seals(const struct ns_tx *tx)
+{
+    return !ns_entry_is_older_than(tx, 12);
+}
+
 /* The state record says that earlier releases must not open the metadata. */
 static inline bool ns_shuts_out_release_1_2(const struct ns_tx *tx)
 {

@@ -520,6 +520,12 @@ static int op_revert(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     return r < 0 ? r : revert_content(tx, e, &version, a);
 }
 
+static int op_seal(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
+    (void)e;
+    return ns_trash_has_seals(tx) ? ns_trash_seal(tx, &a->first) : -EINVAL;
+}
+
 int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     static ns_rule_fn *const ops[] = {
@@ -541,6 +547,7 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_REDATE] = op_redate,
         [TRASH_OP_EXPECT] = op_expect,
         [TRASH_OP_END_MASS] = op_end_mass,
+        [TRASH_OP_SEAL] = op_seal,
     };
     struct trash_state s;
 

@@ -32,7 +32,8 @@ struct ns_subtrees {
 /* A place, and the memory of its path, which is filled from the end. */
 struct ns_place {
     struct trash_place at;
-    bool is_ordinary; /* It is not in the inbox, temporary, or under the policy `off`. */
+    bool is_ordinary;  /* It is not in the inbox, temporary, or under the policy `off`. */
+    bool is_temporary; /* Only its name keeps it from being ordinary. */
     struct ns_subtrees in;
     char path[TRASH_PATH_BYTES_MAX];
 };
@@ -83,6 +84,8 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
 void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set);
 /* `e` is the SETXATTR or REMOVEXATTR. */
 void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i);
+/* Apply TRASH_OP_SEAL, and return the seq of its record. */
+int ns_trash_seal(struct ns_tx *tx, uint64_t *ret_seq);
 
 /* `e` is a SWAP of a deleted inode. Say whether TRASH_OP_REOPEN has allowed it. */
 bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e);

@@ -2,7 +2,8 @@
  *
  * Happy path: a change in the library appends one record, with the path at that time. The inbox,
  * temporary names and directories with the policy `off` are outside the library: a file that comes
- * from there is added, and one that has never had an ordinary name is not kept. */
+ * from there is added, and one that has never had an ordinary name is not kept, unless a
+ * snapshot has it (struct trash_seal). */
 #include "meta/names/trash.h"
 
 #include "common/base/err.h"
@@ -90,6 +91,80 @@ static void mark_ordinary(struct ns_tx *tx, uint64_t ino)
     ns_trash_put_inode(tx, ino, &kept);
 }
 
+/* ---- seals ---- */
+
+int ns_trash_seal(struct ns_tx *tx, uint64_t *ret_seq)
+{
+    const struct ns_inode trash = { .attr = { .ino = NS_INO_TRASH } };
+    struct trash_record t;
+    struct trash_state s;
+
+    if (!ns_trash_load(tx, &s) || s.days == 0)
+        return -EOPNOTSUPP;
+    (void)ns_trash_clock(tx, &s);
+    t = record_of(tx, &s, TRASH_SEALED, &trash);
+    t.cookie = tx->state.next_cookie;
+    s.seal = (struct trash_seal){ .seq = t.seq, .cookie = t.cookie, .time = tx->now };
+    append(tx, &s, &t);
+    *ret_seq = t.seq;
+    return 0;
+}
+
+/* Return the cookie of a temporary name that exists, if there has been a seal; otherwise 0. */
+static uint64_t temporary_cookie(struct ns_tx *tx, const struct trash_state *s,
+                                 const struct trash_place *at)
+{
+    struct ns_link link;
+
+    if (s->seal.seq == 0 || at->dir == 0 || !trash_is_temporary(at->name, at->name_len))
+        return 0;
+    return ns_tx_find(tx, at->dir, at->name, at->name_len, &link) == 0 ? link.cookie : 0;
+}
+
+/* Whether the name is older than the last seal, and only that gives the inode a history. */
+static bool is_sealed(struct ns_tx *tx, const struct trash_state *s, const struct ns_place *p,
+                      uint64_t ino)
+{
+    const uint64_t cookie = p->is_temporary ? temporary_cookie(tx, s, &p->at) : 0;
+
+    return cookie != 0 && cookie < s->seal.cookie && !is_logged(tx, p, ino);
+}
+
+/* A temporary name is made without a record. If that is the first change of its directory since
+ * the seal, the snapshot needs the directory's time. */
+static void outdate_seal(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p)
+{
+    struct ns_inode dir;
+
+    if (s->seal.seq == 0 || !p->is_temporary)
+        return;
+    if (!s->seal.is_outdated) {
+        s->seal.is_outdated = true;
+        ns_trash_store(tx, s);
+    }
+    if (ns_tx_dir(tx, p->at.dir, &dir) == 0 && !ns_time_before(s->seal.time, dir.attr.ctime))
+        ns_trash_attr(tx, &dir, NS_SET_ATIME);
+}
+
+/* Whether a seal was made after the writer has decided that the trash needs no version. Seals wait
+ * for such commits, but not for those of a mount that is frozen beyond its lease. */
+static bool has_missed_seal(struct ns_tx *tx, const struct ns_entry *e)
+{
+    const uint32_t tag = e->flags >> TRASH_SEAL_TAG_SHIFT << TRASH_SEAL_TAG_SHIFT;
+    const struct ns_key key =
+        ns_key_named(NS_T_XATTR, NS_INO_ROOT, TRASH_SEAL_XATTR, strlen(TRASH_SEAL_XATTR));
+    const uint8_t *value;
+    struct vs_rd rd;
+    size_t len;
+
+    if (tag == 0 || !ns_trash_has_seals(tx) || ns_tx_get(tx, &key, &value, &len) < 0)
+        return false;
+    rd = vs_rd_init(value, len);
+    return tag != trash_seal_tag(vs_rd_u64(&rd));
+}
+
+/* ---- changes ---- */
+
 static bool checks_videos(const struct ns_place *p)
 {
     return p->in.policy <= TRASH_POLICY_AUTO;
@@ -115,8 +190,10 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
     if (!is_on(tx, &s))
         return;
     ns_trash_place(tx, at, i->attr.mode, &p);
-    if (!is_logged(tx, &p, i->attr.ino))
+    if (!is_logged(tx, &p, i->attr.ino) && !is_sealed(tx, &s, &p, i->attr.ino)) {
+        outdate_seal(tx, &s, &p);
         return;
+    }
     if (!tx->is_restoring && i->attr.nlink == 1)
         ns_trash_made(tx, &s, i);
     ns_trash_received(tx, &s, &p.in, NULL, new_bytes(tx, i));
@@ -165,7 +242,7 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     struct trash_state s;
     struct ns_inode i;
     struct ns_place p;
-    bool guards;
+    bool guards, is_in_snapshot;
 
     if (!is_on(tx, &s) || ns_tx_inode(tx, ino, &i) < 0)
         return;
@@ -177,10 +254,16 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     } else if (is_never_held(&p) && i.attr.nlink == 1 && ns_age_was_just_unlinked(tx, &i)) {
         p.in.policy = TRASH_POLICY_AUTO; /* Of a file's names, the strictest decides. */
     }
-    if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino)))
+    is_in_snapshot = !is_always_kept(tx, guards) && is_sealed(tx, &s, &p, ino);
+    if (is_in_snapshot) { /* It raises no alarm, and keeps its history under any other name. */
+        p.in.policy = TRASH_POLICY_NO_HOLD;
+        mark_ordinary(tx, ino);
+    } else if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino))) {
         return;
+    }
     t = record_of(tx, &s, TRASH_REMOVED, &i);
     t.place = p.at;
+    t.cookie = temporary_cookie(tx, &s, &p.at);
     if (ns_is_dir(&i) || i.attr.nlink == 1) {
         keep_inode(tx, &s, &p, &i, successor, &t);
     } else if (ns_trash_has_subtrees(tx) && p.is_ordinary) {
@@ -200,6 +283,7 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
     struct ns_place old, new;
     struct trash_record t;
     struct trash_state s;
+    bool is_new;
 
     if (!is_on(tx, &s))
         return;
@@ -207,19 +291,21 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
     ns_trash_place(tx, to, i->attr.mode, &new);
     if (is_guarded(tx, &old, i) && PX_MUTANT != 85)
         ns_trash_protect(tx, i, new.in.policy != TRASH_POLICY_HOLD);
-    if (!is_logged(tx, &old, i->attr.ino)) {
+    is_new = !is_logged(tx, &old, i->attr.ino);
+    if (is_new && !is_sealed(tx, &s, &old, i->attr.ino)) {
         ns_trash_added(tx, to, i);
         return;
     }
     if (!new.is_ordinary)
         mark_ordinary(tx, i->attr.ino);
     ns_age_renamed(tx, i, &old.at, &new.at);
-    ns_trash_received(tx, &s, &new.in, &old.in, new_bytes(tx, i));
+    ns_trash_received(tx, &s, &new.in, is_new ? NULL : &old.in, new_bytes(tx, i));
     ns_trash_occupy(tx, &s, to, i);
     t = record_of(tx, &s, TRASH_RENAMED, i);
     t.place = old.at;
     t.new_place = new.at;
-    if (checks_videos(&old))
+    t.cookie = temporary_cookie(tx, &s, &old.at);
+    if (!is_new && checks_videos(&old))
         ns_trash_vacate(tx, &t, i, 0);
     append(tx, &s, &t);
 }
@@ -383,7 +469,7 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     struct ns_item name_in_archive;
     struct trash_state s;
     struct ns_link link;
-    bool needs_version, guards;
+    bool is_intermediate, needs_version, guards, is_kept;
 
     if (i->attr.ino == NS_INO_COPY || !ns_trash_load(tx, &s) || keeps_content(tx, e, i))
         return;
@@ -393,8 +479,9 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
         ns_trash_place(tx, (struct ns_name){ e->parent, e->name, e->name_len }, i->attr.mode, &p);
     if (s.days > 0 && p.is_ordinary && p.at.dir != 0)
         ns_trash_received(tx, &s, &p.in, NULL, swapped_bytes(tx, e, i));
-    needs_version = s.days > 0 && (e->flags & NS_SWAP_CONTINUES) == 0 &&
-                    !(only_adds(tx, e, i) && continues_additions(tx, &s, i));
+    is_intermediate = (e->flags & NS_SWAP_CONTINUES) != 0 ||
+                      (s.days > 0 && only_adds(tx, e, i) && continues_additions(tx, &s, i));
+    needs_version = s.days > 0 && (!is_intermediate || has_missed_seal(tx, e));
     guards =
         needs_version && !only_adds(tx, e, i) && is_rewrite_guarded(tx, i, &p, &name_in_archive);
     if (guards)
@@ -402,8 +489,12 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     else if (ns_trash_has_ages(tx) && is_never_held(&p) && i->attr.nlink > 1)
         p.in.policy = TRASH_POLICY_AUTO; /* Another of its names may have that. */
     /* A file with several names may have an ordinary one that the writer has not used. */
-    if (needs_version &&
-        (is_always_kept(tx, guards) || i->attr.nlink != 1 || is_logged(tx, &p, i->attr.ino))) {
+    is_kept = is_always_kept(tx, guards) || i->attr.nlink != 1 || is_logged(tx, &p, i->attr.ino);
+    if (needs_version && !is_kept && is_sealed(tx, &s, &p, i->attr.ino)) {
+        p.in.policy = TRASH_POLICY_NO_HOLD;
+        is_kept = true;
+    }
+    if (needs_version && is_kept) {
         log_version(tx, &s, e, i, &p);
         return;
     }

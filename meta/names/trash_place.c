@@ -59,7 +59,8 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
 {
     size_t start = sizeof(ret->path) - name.len;
     uint64_t dir = name.dir;
-    bool fits = true;
+    const bool has_temporary_name = !S_ISDIR(mode) && trash_is_temporary(name.text, name.len);
+    bool fits = true, has_trash;
     struct ns_inode i;
     struct ns_item item;
 
@@ -93,6 +94,7 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
         ret->in.dirs[ret->in.count++] = NS_INO_ROOT;
     if (ret->in.policy == TRASH_POLICY_OFF && (tx->is_salvaging || was_moved_in(tx, name.dir)))
         ret->in.policy = TRASH_POLICY_NO_HOLD;
-    ret->is_ordinary = dir != NS_INO_INBOX && ret->in.policy != TRASH_POLICY_OFF &&
-                       (S_ISDIR(mode) || !trash_is_temporary(name.text, name.len));
+    has_trash = dir != NS_INO_INBOX && ret->in.policy != TRASH_POLICY_OFF;
+    ret->is_ordinary = has_trash && !has_temporary_name;
+    ret->is_temporary = has_trash && has_temporary_name;
 }

@@ -273,19 +273,20 @@ class World:
             root = self.path(f'{SNAPSHOTS}/{name}', mount)
             # Only `now` makes writers keep a version. A file that was open then had its last committed content.
             unsure = moment.open_paths if name.startswith('now-') else moment.being_written
-            seen = self.despite_timeouts(lambda: self.scan(TOPS, root, lambda path: not is_ordinary(path) or (
+            has_history = bool if name.startswith('now-') else is_ordinary  # Only `now` has temporary files.
+            seen = self.despite_timeouts(lambda: self.scan(TOPS, root, lambda path: not has_history(path) or (
                 path in unsure and not name.startswith('now-'))))
-            for path in sorted(filter(is_ordinary, moment.open_paths & set(seen))):
+            for path in sorted(filter(has_history, moment.open_paths & set(seen))):
                 if moment.first_read.setdefault((name, path), seen[path][1]) != seen[path][1]:
                     raise Violation('a snapshot has changed', f'{name}/{path} has {describe(seen[path][1])}')
-            for path in sorted(filter(is_ordinary, {*seen, *moment.contents} - unsure)):
+            for path in sorted(filter(has_history, {*seen, *moment.contents} - unsure)):
                 data, expected = seen[path][1] if path in seen else None, moment.contents.get(path)
                 if data != expected:
                     raise Violation('a snapshot differs from the history',
                                     f'{name}/{path} has {describe(data)}, not {describe(expected)}')
             for path, (_, found) in self.despite_timeouts(lambda: self.scan_permissions(root)).items():
                 expected = moment.permissions.get(path)
-                if is_ordinary(path) and path not in moment.being_written and found != expected:
+                if has_history(path) and path not in moment.being_written and found != expected:
                     raise Violation('a snapshot has another mode or ACL', f'{name}/{path} has {found}, not {expected}')
 
     def check(self):

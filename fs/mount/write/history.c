@@ -72,6 +72,8 @@ static int honor_seal(struct commit *c, struct ns_entry *e)
         return 0;
     }
     is_open = seal_is_open(c->fs, &seal);
+    if (may_keep_none && c->fs->shared) /* This mount may freeze now, and miss the next seal. */
+        e->flags |= trash_seal_tag(seal.time_ns);
     if (!may_keep_none || seal.time_ns == 0)
         return 0;
     if (knows_last_seal && w->seal_ns == seal.time_ns && !is_open)

@@ -50,6 +50,22 @@ for mount in "$MNT" "$other"; do
     [ "${copied##* }" -ge "$done_before" ] || fail "the mirror has the rounds $copied, and $done_before was synced"
 done
 
+# A program saves by a rename, and a download goes on and is canceled. The snapshot keeps what was there.
+echo old >"$other/db/settings"
+echo new >"$other/db/settings.tmp"
+echo begun >"$other/db/video.part"
+snapshot=$MNT/.vstack/snapshots/$(readlink "$MNT/.vstack/snapshots/now")/db
+vs mirror "$MNT" "$usb" >"$WORK/report"
+mv "$other/db/settings.tmp" "$other/db/settings"
+echo more >>"$other/db/video.part"
+rm "$other/db/video.part"
+echo later >"$other/db/later.part"
+for copy in "$snapshot" "$usb/db"; do
+    equal "the names in $copy" "$(cd "$copy" && echo *)" 'control log pages settings settings.tmp video.part'
+    equal "their contents" "$(cat "$copy"/{settings,settings.tmp,video.part} | xargs)" 'old new begun'
+    refute test -e "$copy/later.part"
+done
+
 # No version of this moment is kept, so an undo must fail, even after the close.
 go_on
 since=$(now)

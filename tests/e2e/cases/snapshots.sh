@@ -35,7 +35,7 @@ same_state "an unchanged library" "$old"
 # An open file stays on its version, also in the next worker.
 exec 3<"$old/video.mkv" 4<"$old/show/big"
 cp "$MNT/show/big" "$WORK/big"
-ln -s big "$MNT/show/first" # A temporary file would change the time of the directory without a record.
+ln -s big "$MNT/show/first" # A temporary file would change the time of the directory in $old.
 wreck_library "$MNT"
 head -c 100000 "$WORK/big" >"$MNT/video.mkv"
 chmod 644 "$MNT/private"
@@ -48,8 +48,8 @@ same "$WORK/big" <(cat <&4)
 exec 3<&- 4<&-
 
 same_state "after changes of every kind" "$old"
-rm "$MNT/download.part"
 same_state "the point that was now" "$fixed"
+rm "$MNT/download.part"
 cp -a "$old" "$WORK/copy"
 same_state "a copy" "$WORK/copy"
 equal "the checksum of an old version" "$(vattr "$old/video.mkv" sha256)" "$(sha256_of "$original")"

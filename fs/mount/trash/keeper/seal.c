@@ -6,15 +6,15 @@
 #include "common/os/thread.h"
 #include "fs/mount/trash/keeper/open_writers.h"
 #include "meta/client/trash_read.h"
+#include "meta/model/trash_op.h"
 #include <errno.h>
 #include <string.h>
 
-/* With this prefix, the fence does not take it for a change by a user. */
-#define SEAL_XATTR  NS_WRITERS_XATTR ".seal"
-#define SEAL_BYTES  (2 * sizeof(uint64_t))
-#define OPEN_NS_MAX (60 * VS_NS_PER_S) /* Its mount has died by then. */
-#define COMMITS_NS  (4 * VS_NS_PER_S)
-#define TRIES_MAX   9 /* Those for a silent mount outlast its default lease. */
+#define SEAL_BYTES   (2 * sizeof(uint64_t))
+#define OPEN_NS_MAX  (60 * VS_NS_PER_S)              /* Its mount has died by then. */
+#define REUSE_NS_MAX (TRASH_DAY_S / 2 * VS_NS_PER_S) /* half the shortest retention */
+#define COMMITS_NS   (4 * VS_NS_PER_S)
+#define TRIES_MAX    9 /* Those for a silent mount outlast its default lease. */
 
 static pthread_mutex_t sealing = PTHREAD_MUTEX_INITIALIZER; /* held in seal_make() */
 
@@ -38,9 +38,10 @@ static uint64_t now_ns(const struct vsfs *fs)
 
 int seal_read(struct vsfs *fs, struct seal *ret)
 {
-    struct meta_req q = {
-        .op = META_GETXATTR, .ino = NS_INO_ROOT, .name = SEAL_XATTR, .name_len = strlen(SEAL_XATTR)
-    };
+    struct meta_req q = { .op = META_GETXATTR,
+                          .ino = NS_INO_ROOT,
+                          .name = TRASH_SEAL_XATTR,
+                          .name_len = strlen(TRASH_SEAL_XATTR) };
     const int r = meta_call(fs->meta, &q);
     struct vs_rd rd = vs_rd_init(q.bytes.data, q.bytes.len);
 
@@ -57,8 +58,8 @@ static int seal_write(struct vsfs *fs, const struct seal *s)
 {
     struct ns_entry e = { .kind = NS_E_SETXATTR,
                           .ino = NS_INO_ROOT,
-                          .name = SEAL_XATTR,
-                          .name_len = strlen(SEAL_XATTR) };
+                          .name = TRASH_SEAL_XATTR,
+                          .name_len = strlen(TRASH_SEAL_XATTR) };
     struct vs_buf value = { 0 };
     struct vs_wr wr = vs_wr_init(&value, SEAL_BYTES);
     int r;
@@ -145,28 +146,30 @@ static int await_all_commits(struct vsfs *fs)
 static int seal_try(struct vsfs *fs, uint64_t *ret_cut)
 {
     const struct seal opened = { .time_ns = now_ns(fs) };
-    struct trash_state state;
+    const struct ns_entry cut = trash_op_seal();
+    struct ns_answer answer;
     struct seal found;
     int r = seal_write(fs, &opened);
 
     if (r == 0)
         r = await_all_commits(fs);
     if (r == 0)
-        r = trash_state_read(fs->meta, &state);
+        r = vsfs_change(fs, &cut, &answer);
     if (r == 0)
         r = seal_read(fs, &found);
     if (r < 0)
         return r;
-    /* The cut is right only if the seal was open until it was read. */
+    /* The cut is right only if the seal was open until it was logged. */
     if (found.time_ns != opened.time_ns || !seal_is_open(fs, &found))
         return -EAGAIN;
-    *ret_cut = state.next_seq;
-    return seal_write(fs, &(struct seal){ .time_ns = now_ns(fs) + 1, .cut = state.next_seq });
+    *ret_cut = trash_cut_of(&answer);
+    return seal_write(fs, &(struct seal){ .time_ns = now_ns(fs) + 1, .cut = *ret_cut });
 }
 
 /* 1: the last seal is still the present state, because the first commit after it would have made a
- * record, unless the trash was off. */
-static int find_current_seal(struct vsfs *fs, uint64_t *ret_cut)
+ * record, unless the trash was off. A seal ends with its record, so an old one is not reused if a
+ * new one can be made. */
+static int find_current_seal(struct vsfs *fs, bool may_seal, uint64_t oldest_cut, uint64_t *ret_cut)
 {
     struct trash_state state;
     struct seal last;
@@ -174,15 +177,19 @@ static int find_current_seal(struct vsfs *fs, uint64_t *ret_cut)
 
     if (r == 0)
         r = trash_state_read(fs->meta, &state);
-    if (r < 0 || last.cut == 0 || last.cut != state.next_seq)
+    if (r < 0 || last.cut == 0 || last.cut != state.seal.seq)
         return r;
-    if (last.time_ns <= ns_of(state.complete_since))
+    if (last.cut + 1 != state.next_seq || state.seal.is_outdated)
+        return 0;
+    if (last.cut < oldest_cut || last.time_ns <= ns_of(state.complete_since))
+        return 0;
+    if (may_seal && now_ns(fs) > last.time_ns + REUSE_NS_MAX)
         return 0;
     *ret_cut = last.cut;
     return 1;
 }
 
-int seal_make(struct vsfs *fs, uint64_t *ret_cut)
+int seal_make(struct vsfs *fs, uint64_t oldest_cut, uint64_t *ret_cut)
 {
     /* A read-only mount of a cluster must tell the writers too. */
     const bool may_seal = !fs->is_viewer && (fs->shared || !fs->opt.read_only);
@@ -190,7 +197,7 @@ int seal_make(struct vsfs *fs, uint64_t *ret_cut)
 
     VS_LOCK_SCOPE(&sealing);
     for (unsigned tries = 0; (r == -EAGAIN || r == -EHOSTUNREACH) && tries < TRIES_MAX; tries++) {
-        r = find_current_seal(fs, ret_cut);
+        r = find_current_seal(fs, may_seal, oldest_cut, ret_cut);
         if (r == 0)
             r = may_seal ? seal_try(fs, ret_cut) : -EROFS;
     }

@@ -5,10 +5,11 @@
  * (docs/FORMAT.md), which they read before each commit.
  *
  * Happy path: the seal is opened, so that every commit keeps a version. Commits that have begun
- * before are awaited, on all mounts. Then the end of the log is read, and the seal is closed with
- * that cut. Failure: while a commit or a mount is awaited in vain, there is no cut, because that
- * commit could still enter the snapshot. A silent mount is awaited until its lease ends. An open
- * seal expires.
+ * before are awaited, on all mounts. Then the cut is logged, which also gives the existing
+ * temporary files a history (struct trash_seal), and the seal is closed with that cut. Failure:
+ * while a commit or a mount is awaited in vain, there is no cut, because that commit could still
+ * enter the snapshot. A silent mount is awaited until its lease ends; if its commit arrives later,
+ * the journal keeps a version. An open seal expires.
  *
  * Threads: any that may block. */
 #ifndef VS_FS_MOUNT_TRASH_KEEPER_SEAL_H
@@ -35,10 +36,11 @@ void seal_commit_end(struct seal_commit *c);
 int seal_read(struct vsfs *fs, struct seal *ret);
 bool seal_is_open(const struct vsfs *fs, const struct seal *s);
 
-/* Seal the present state, and return its cut. This changes nothing if the log has not grown since
- * the last seal. -EROFS: this mount may not write; -EAGAIN: other mounts kept sealing at the same
- * time; -EHOSTUNREACH: a commit or a mount has not responded; errors of the metadata. */
-int seal_make(struct vsfs *fs, uint64_t *ret_cut);
+/* Seal the present state, and return its cut. This changes nothing if nothing has changed since
+ * a recent seal whose cut is at least `oldest_cut`. -EROFS: this mount may not write; -EAGAIN:
+ * other mounts kept sealing at the same time; -EHOSTUNREACH: a commit or a mount has not responded;
+ * errors of the metadata. */
+int seal_make(struct vsfs *fs, uint64_t oldest_cut, uint64_t *ret_cut);
 /* If a seal is open, wait for the commits of this mount that may not have seen it.
  * -EHOSTUNREACH: one is still in flight; errors of the metadata. */
 int seal_await_commits(struct vsfs *fs);

@@ -1,8 +1,8 @@
 /* dir: the names that a directory had at a point (fs/mount/trash/past/past.h), without the inbox,
  * and without those that are now out of the reader's reach.
  *
- * Temporary files have no history, so the snapshot of a minute lacks them. `now` has those that
- * still exist, because a backup must not leave out a file for its name. */
+ * Only a seal gives temporary names a history (struct trash_seal). So `now` has them, because a
+ * backup must not leave out a file for its name, and the other snapshots lack them. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/trash/past/past.h"
@@ -13,10 +13,12 @@
 #include <unistd.h>
 
 #define NAMES_BYTES_MAX (1u << 30) /* of one directory */
+#define PAGE_NAMES      32
 
 struct name {
     uint64_t ino;
-    uint32_t at; /* of its text, which ends with a NUL; earlier ones win over the same name */
+    uint64_t cookie; /* of a live name; after a lookup it may be lower than the real one */
+    uint32_t at;     /* of its text, which ends with a NUL; earlier ones win over the same name */
     uint32_t mode;
 };
 
@@ -48,7 +50,7 @@ static const char *text_of(const struct snapshot_listing *l, const struct name *
 static int listing_add(struct snapshot_listing *l, const char *text, size_t len, uint64_t ino,
                        uint32_t mode)
 {
-    const struct name n = { ino, (uint32_t)l->texts.len, mode & S_IFMT };
+    const struct name n = { .ino = ino, .at = (uint32_t)l->texts.len, .mode = mode & S_IFMT };
     int r = vs_array_room(l->names, l->count, l->cap);
 
     if (r == 0)
@@ -68,7 +70,7 @@ static int name_cmp(const void *a, const void *b, void *listing)
     return order != 0 ? order : x->at < y->at ? -1 : x->at > y->at;
 }
 
-/* A temporary name can occur twice, because the log does not show when it was made. */
+/* Without a seal, a temporary name can occur twice. */
 static void listing_sort(struct snapshot_listing *l)
 {
     size_t kept = 0;
@@ -95,10 +97,27 @@ static int seq_cmp(const void *a, const void *b)
     return x->seq < y->seq ? -1 : x->seq > y->seq;
 }
 
+/* A point, and its point_cookie_limit(), which is read when a temporary name needs it. */
+struct rewind {
+    const struct snapshot_env *s;
+    struct point point;
+    bool has_limit;
+    uint64_t limit;
+};
+
+/* 1: the point has the temporary name with this cookie; 0: it has not. */
+static int has_cookie(struct rewind *w, uint64_t cookie)
+{
+    const int r = w->has_limit ? 0 : point_cookie_limit(w->s, &w->point, &w->limit);
+
+    w->has_limit = r == 0;
+    return r < 0 ? r : cookie < w->limit;
+}
+
 struct lost_names {
     struct trash_event *events; /* ascending by seq */
     size_t count, added;
-    bool has_temporaries;
+    struct rewind *rewind;
     struct snapshot_listing *to;
 };
 
@@ -123,17 +142,22 @@ static int lost_record_add(struct trash_scan *scan, const struct trash_record *t
     struct lost_names *l = scan->arg;
 
     l->added++;
-    if (!l->has_temporaries && is_temporary(t->place.name, t->place.name_len, t->mode))
-        return 0;
+    if (is_temporary(t->place.name, t->place.name_len, t->mode)) {
+        const int r = has_cookie(l->rewind, t->cookie);
+
+        if (r <= 0)
+            return r;
+    }
     return listing_add(l->to, t->place.name, t->place.name_len, t->ino, t->mode);
 }
 
 /* Add the names that existed, and have changed since. */
-static int lost_add(const struct snapshot_env *s, const struct point *p,
-                    const struct past_name *names, size_t count, struct snapshot_listing *to)
+static int lost_add(struct rewind *w, const struct past_name *names, size_t count,
+                    struct snapshot_listing *to)
 {
+    const struct snapshot_env *s = w->s;
     VS_AUTO_FREE struct trash_event *lost = calloc(count + 1, sizeof(*lost));
-    struct lost_names l = { .events = lost, .has_temporaries = !point_is_minute(p), .to = to };
+    struct lost_names l = { .events = lost, .rewind = w, .to = to };
     struct trash_scan scan = { .arg = &l, .next_wanted = lost_next };
     int r;
 
@@ -154,20 +178,14 @@ static int lost_add(const struct snapshot_env *s, const struct point *p,
     return r == 0 && l.added < l.count ? -ESTALE : r;
 }
 
-/* Say whether a live name without events existed. A temporary file may be newer than the point,
- * because the log does not have its creation. */
-static int has_existed(const struct snapshot_env *s, const struct point *p, const char *text,
-                       const struct name *n)
+/* Without a seal, only the time of the next change bounds the temporary files of `now`. */
+static int is_born_before_cut(const struct snapshot_env *s, const struct point *p, uint64_t ino)
 {
-    struct meta_req q = { .op = META_GETATTR, .ino = n->ino };
+    struct meta_req q = { .op = META_GETATTR, .ino = ino };
     struct vs_buf texts = { 0 };
     struct trash_record next;
     int r;
 
-    if (!is_temporary(text, strlen(text), n->mode))
-        return n->ino != NS_INO_INBOX;
-    if (point_is_minute(p))
-        return 0;
     if (p->cut >= trash_index_end(s->index))
         return 1;
     r = meta_call(s->fs->meta, &q);
@@ -176,6 +194,17 @@ static int has_existed(const struct snapshot_env *s, const struct point *p, cons
     r = trash_record_read(s->fs->meta, p->cut, &texts, &next);
     vs_buf_close(&texts);
     return r < 0 ? r : !ns_time_before(next.time, q.attr.btime);
+}
+
+/* Say whether a live name without events existed. */
+static int has_existed(struct rewind *w, const char *text, const struct name *n)
+{
+    int r;
+
+    if (!is_temporary(text, strlen(text), n->mode))
+        return n->ino != NS_INO_INBOX;
+    r = has_cookie(w, n->cookie);
+    return r <= 0 || w->point.is_sealed ? r : is_born_before_cut(w->s, &w->point, n->ino);
 }
 
 /* Fill `ret` with the names at the point, with their node ids. `live` has been read before, and has
@@ -187,19 +216,19 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
     VS_AUTO_FREE struct past_name *changed = NULL;
     struct trash_events events = { 0 };
     size_t changed_count = 0;
-    struct point p;
-    int r = point_open(s, dir, &p);
+    struct rewind w = { .s = s };
+    int r = point_open(s, dir, &w.point);
 
     if (r == 0)
         r = trash_index_find(s->index, only != NULL ? TRASH_BY_NAME : TRASH_BY_DIR,
-                             snapshot_ino(dir), hash, p.cut, &events);
+                             snapshot_ino(dir), hash, w.point.cut, &events);
     if (r == 0 && events.count > 0) {
         changed = calloc(events.count, sizeof(*changed));
         r = changed != NULL ? 0 : -ENOMEM;
     }
     if (changed != NULL) {
         changed_count = past_names(events.v, events.count, changed);
-        r = lost_add(s, &p, changed, changed_count, ret);
+        r = lost_add(&w, changed, changed_count, ret);
     }
     for (size_t n = 0; r == 0 && n < live->count; n++) {
         const struct name *name = &live->names[n];
@@ -209,30 +238,77 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
                                          .name = trash_index_name(s->index, text, strlen(text)) };
 
         if (past_name_find(changed, changed_count, &key) == NULL)
-            r = has_existed(s, &p, text, name);
+            r = has_existed(&w, text, name);
         if (r > 0)
             r = listing_add(ret, text, strlen(text), name->ino, name->mode);
     }
     free(events.v);
     for (size_t n = 0; r == 0 && n < ret->count; n++)
-        r = point_node(&p, ret->names[n].ino, &ret->names[n].ino);
+        r = point_node(&w.point, ret->names[n].ino, &ret->names[n].ino);
     return r;
 }
 
 /* ---- lookup ---- */
 
-static int name_find(const struct snapshot_env *s, uint64_t dir, const char *name, uint64_t *ret)
+/* A lookup returns no cookie, so search the names that are newer than the seal. */
+static int find_newer_cookie(const struct snapshot_env *s, uint64_t dir, const char *name,
+                             uint64_t *ret)
+{
+    struct ns_dirent page[PAGE_NAMES];
+    struct meta_req q = {
+        .op = META_READDIR, .ino = snapshot_ino(dir), .dirents = page, .dirents_max = PAGE_NAMES
+    };
+    uint64_t limit;
+    struct point p;
+    int r = point_open(s, dir, &p);
+
+    if (r < 0 || !p.is_sealed)
+        return r;
+    r = point_cookie_limit(s, &p, &limit);
+    if (r < 0)
+        return r;
+    q.cookie = limit - 1;
+    while ((r = meta_call(s->fs->meta, &q)) == 0 && q.dirents_count > 0) {
+        for (const struct ns_dirent *e = page; e < page + q.dirents_count; e++)
+            if (e->name_len == strlen(name) && memcmp(e->name, name, e->name_len) == 0)
+                *ret = e->cookie;
+        q.cookie = page[q.dirents_count - 1].cookie;
+    }
+    return r;
+}
+
+/* Add the name, if it exists. -ENOENT. */
+static int live_find(const struct snapshot_env *s, uint64_t dir, const char *name,
+                     struct snapshot_listing *to)
 {
     struct meta_req q = {
         .op = META_LOOKUP, .ino = snapshot_ino(dir), .name = name, .name_len = strlen(name)
     };
+    struct meta_req again = q;
+    uint64_t cookie = 0;
+    int r = meta_call(s->fs->meta, &q);
+
+    if (r == 0 && is_temporary(name, q.name_len, q.attr.mode)) {
+        r = find_newer_cookie(s, dir, name, &cookie);
+        if (r == 0) /* The search misses a name that has gone. If it was sealed, the log has it. */
+            r = meta_call(s->fs->meta, &again);
+        if (r == 0 && again.attr.ino != q.attr.ino)
+            r = -ENOENT;
+    }
+    if (r == 0)
+        r = listing_add(to, name, q.name_len, q.attr.ino, q.attr.mode);
+    if (r == 0)
+        to->names[to->count - 1].cookie = cookie;
+    return r;
+}
+
+static int name_find(const struct snapshot_env *s, uint64_t dir, const char *name, uint64_t *ret)
+{
     struct snapshot_listing live = { 0 }, found = { 0 };
     int r = reach_inode(s, dir, X_OK);
 
     if (r == 0)
-        r = meta_call(s->fs->meta, &q);
-    if (r == 0)
-        r = listing_add(&live, name, q.name_len, q.attr.ino, q.attr.mode);
+        r = live_find(s, dir, name, &live);
     if (r == 0 || r == -ENOENT)
         r = names_rewind(s, dir, name, &live, &found);
     *ret = 0;
@@ -257,9 +333,14 @@ int snapshot_lookup(const struct snapshot_env *s, uint64_t dir, const char *name
 
 static int live_add(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *listing)
 {
+    struct snapshot_listing *l = listing;
+    const int r = listing_add(l, e->name, e->name_len, e->attr.ino, e->attr.mode);
+
     (void)fs;
     (void)dir;
-    return listing_add(listing, e->name, e->name_len, e->attr.ino, e->attr.mode);
+    if (r == 0)
+        l->names[l->count - 1].cookie = e->cookie;
+    return r;
 }
 
 static int point_add(const struct point *p, void *listing)

@@ -5,6 +5,7 @@
 #include "fs/mount/trash/keeper/seal.h"
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -16,7 +17,7 @@
 #define KIND_MASK        (UINT64_C(7) << 61)
 #define KIND_CHANGE      SNAPSHOT_NODE_FIRST
 #define KIND_MINUTE      SNAPSHOT_NODE_TOP
-#define KIND_SEAL        KIND_MASK
+#define KIND_NOW         KIND_MASK
 #define CLOCK_STEP_MAX_S (INT64_C(366) * TRASH_DAY_S) /* backwards, after a point was looked up */
 #define TIME_FORMAT      "@GMT-%Y.%m.%d-%H.%M.%S" /* the default of Samba's shadow_copy2, in UTC */
 
@@ -41,7 +42,7 @@ void point_name(const struct point *p, char ret[POINT_NAME_BYTES])
     const time_t time_s = p->time_s;
     struct tm tm;
 
-    if (p->is_sealed)
+    if ((p->id & KIND_MASK) == KIND_NOW)
         snprintf(ret, POINT_NAME_BYTES, SNAPSHOT_NOW_PREFIX "%" PRIu64, p->cut);
     else if ((p->id & KIND_MASK) == KIND_CHANGE)
         snprintf(ret, POINT_NAME_BYTES, SNAPSHOT_SEQ_PREFIX "%" PRIu64, p->cut);
@@ -61,9 +62,7 @@ static bool point_find(const struct snapshot_env *s, const struct trash_window *
     const uint64_t number = node >> SNAPSHOT_INO_BITS & NUMBER_MASK, end = w->state.next_seq;
     const bool is_minute = (node & KIND_MASK) == KIND_MINUTE;
 
-    *ret = (struct point){ .id = node - snapshot_ino(node),
-                           .time_s = INT64_MAX,
-                           .is_sealed = (node & KIND_MASK) == KIND_SEAL };
+    *ret = (struct point){ .id = node - snapshot_ino(node), .time_s = INT64_MAX };
     if (!is_minute) {
         ret->cut = number_complete(number, end);
     } else {
@@ -76,12 +75,43 @@ static bool point_find(const struct snapshot_env *s, const struct trash_window *
            ret->cut >= w->complete_from && (is_minute || ret->cut <= end);
 }
 
+static int find_seal(const struct snapshot_env *s, struct point *p)
+{
+    struct trash_events seals = { .wants_first = true };
+    const int r = trash_index_find(s->index, TRASH_BY_INODE, NS_INO_TRASH, 0, p->cut, &seals);
+
+    p->is_sealed = r == 0 && seals.count > 0 && seals.v[0].seq == p->cut;
+    free(seals.v);
+    return r;
+}
+
 int point_open(const struct snapshot_env *s, uint64_t node, struct point *ret)
 {
     struct trash_window w;
     int r = trash_index_update(s->index, &w);
 
-    return r < 0 ? r : point_find(s, &w, node, ret) ? 0 : -ESTALE;
+    if (r < 0)
+        return r;
+    if (!point_find(s, &w, node, ret))
+        return -ESTALE;
+    return (node & KIND_MASK) == KIND_NOW ? find_seal(s, ret) : 0;
+}
+
+int point_cookie_limit(const struct snapshot_env *s, const struct point *p, uint64_t *ret)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record seal;
+    int r;
+
+    if (!p->is_sealed) {
+        *ret = (p->id & KIND_MASK) == KIND_NOW ? UINT64_MAX : 0;
+        return 0;
+    }
+    r = trash_record_read(s->fs->meta, p->cut, &texts, &seal);
+    vs_buf_close(&texts);
+    if (r == 0)
+        *ret = seal.cookie;
+    return r;
 }
 
 /* Before the library was created, a snapshot would be an empty directory. */
@@ -112,7 +142,7 @@ static uint64_t id_of_name(const char *name, int64_t after_s, int64_t now_s)
     if (parse_seq(name, SNAPSHOT_SEQ_PREFIX, &seq))
         return id_of_seq(KIND_CHANGE, seq);
     if (parse_seq(name, SNAPSHOT_NOW_PREFIX, &seq))
-        return id_of_seq(KIND_SEAL, seq);
+        return id_of_seq(KIND_NOW, seq);
     if (strptime(name, TIME_FORMAT, &tm) == NULL || timegm(&tm) <= after_s || timegm(&tm) > now_s)
         return 0;
     return id_of_time(timegm(&tm));
@@ -124,13 +154,13 @@ static uint64_t id_of_name(const char *name, int64_t after_s, int64_t now_s)
 static int id_of_now(const struct snapshot_env *s, struct trash_window *w, uint64_t *ret)
 {
     uint64_t cut;
-    int r = w->state.days > 0 ? seal_make(s->fs, &cut) : -EOPNOTSUPP;
+    int r = w->state.days > 0 ? seal_make(s->fs, w->complete_from, &cut) : -EOPNOTSUPP;
     const bool is_sealed = r == 0;
 
     if (r == -EHOSTUNREACH)
         return -VS_EDOWN;
     r = trash_index_update(s->index, w);
-    *ret = is_sealed ? id_of_seq(KIND_SEAL, cut) : id_of_seq(KIND_CHANGE, w->state.next_seq);
+    *ret = id_of_seq(KIND_NOW, is_sealed ? cut : w->state.next_seq);
     return r;
 }
 

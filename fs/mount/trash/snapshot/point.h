@@ -18,10 +18,9 @@ struct point {
     bool is_sealed; /* Writers have kept the content that their files had at the cut. */
 };
 
-static inline bool point_is_minute(const struct point *p)
-{
-    return p->time_s != INT64_MAX;
-}
+/* The temporary names of a point are those with a lower cookie than this (struct trash_seal). Only
+ * `now` has any. Without a seal it cannot tell, and the limit is UINT64_MAX. */
+int point_cookie_limit(const struct snapshot_env *s, const struct point *p, uint64_t *ret);
 
 /* Make the node id of an inode. -EOVERFLOW. */
 int point_node(const struct point *p, uint64_t ino, uint64_t *ret);

@@ -1,4 +1,5 @@
 /* Which snapshots exist, and which are listed. */
+#include "meta/model/trash_op.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/trash_snapshot_rig.h"
 
@@ -78,13 +79,113 @@ static void temporary_files_never_change_the_snapshot_of_a_minute(void **state)
     assert_string_equal(srig_list(root), "a d.tmp ");
 }
 
-static void now_has_the_temporary_files_from_before_the_next_change(void **state)
+static struct trash_state trash_state_of(struct names_rig *r)
+{
+    struct trash_state s;
+
+    assert_int_equal(trash_state_read(r->fs->meta, &s), 0);
+    return s;
+}
+
+static void now_keeps_its_temporary_files_whatever_becomes_of_them(void **state)
+{
+    static const char *const names[] = { "a.tmp", "b.tmp", "c.tmp", "d.tmp", "e.tmp", "f.tmp" };
+    struct names_rig *r = srig_start(state, 0);
+    uint64_t root;
+
+    names_rig_put(r, AT(r, "a"), "old");
+    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++)
+        names_rig_put(r, AT(r, names[n]), names[n]);
+    root = srig_now();
+    trig_move(r, "a.tmp", "a");
+    trig_remove(r, "b.tmp");
+    trig_overwrite(r, "c.tmp", "later");
+    trig_move(r, "d.tmp", "d.part");
+    trig_remove(r, "d.part");
+    names_rig_put(r, AT(r, "new.tmp"), "later");
+    trig_move(r, "new.tmp", "e.tmp");
+    trig_link(r, "f.tmp", "f.part");
+    trig_remove(r, "f.tmp");
+    trig_remove(r, "f.part");
+    assert_string_equal(srig_list(root), "a a.tmp b.tmp c.tmp d.tmp e.tmp f.tmp ");
+    srig_check(r, root, "a", "old");
+    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++)
+        srig_check(r, root, names[n], names[n]);
+    assert_string_equal(srig_list(srig_now()), "a c.tmp e.tmp ");
+}
+
+static void a_later_temporary_file_never_enters_now(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    const uint64_t first = srig_now();
+    struct snapshot_file f;
+    uint64_t second;
+
+    names_rig_put(r, AT(r, "a.part"), "a");
+    assert_string_equal(srig_list(first), "");
+    assert_int_equal(srig_find(first, "a.part", &f), -ENOENT);
+    second = srig_now();
+    assert_int_equal(srig_now(), second);
+    trig_remove(r, "a.part");
+    names_rig_put(r, AT(r, "a.part"), "b");
+    assert_string_equal(srig_list(first), "");
+    assert_int_equal(srig_find(first, "a.part", &f), -ENOENT);
+    srig_check(r, second, "a.part", "a");
+}
+
+static void a_temporary_file_that_no_snapshot_has_leaves_no_history(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    uint64_t seq;
+
+    (void)srig_now();
+    seq = trash_state_of(r).next_seq;
+    names_rig_put(r, AT(r, "a.part"), "a");
+    trig_overwrite(r, "a.part", "b");
+    trig_move(r, "a.part", "b.part");
+    trig_remove(r, "b.part");
+    assert_int_equal(trash_state_of(r).next_seq, seq);
+}
+
+static void a_temporary_file_does_not_change_the_time_of_its_directory_in_now(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    struct snapshot_file before, after;
+    uint64_t root;
+
+    names_rig_mkdir(r, AT(r, "d"));
+    root = srig_now();
+    assert_int_equal(srig_find(root, "d", &before), 0);
+    names_rig_advance(r, 10);
+    names_rig_put(r, AT(r, "d/a.part"), "a");
+    assert_int_equal(srig_find(root, "d", &after), 0);
+    assert_int_equal(after.attr.mtime.s, before.attr.mtime.s);
+}
+
+static void now_outlasts_the_record_of_an_earlier_seal(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    struct ns_entry empty;
+    uint64_t root;
+
+    names_rig_put(r, AT(r, "a.tmp"), "a");
+    root = srig_now();
+    names_rig_advance(r, TRASH_DAY_S - 1);
+    assert_int_not_equal(srig_now(), root);
+    empty = trash_op_empty(trash_state_of(r).next_seq);
+    assert_int_equal(vsfs_change(r->fs, &empty, NULL), 0);
+    srig_check(r, srig_now(), "a.tmp", "a");
+}
+
+static void now_without_a_seal_has_the_temporary_files_from_before_the_next_change(void **state)
 {
     struct names_rig *r = srig_start(state, 0);
     uint64_t root;
 
     names_rig_put(r, AT(r, "notes.tmp"), "notes");
+    r->fs->is_viewer = true;
     root = srig_now();
+    r->fs->is_viewer = false;
     names_rig_put(r, AT(r, "a"), "a");
     r->rig.clock.ahead_ns += VS_NS_PER_S;
     names_rig_put(r, AT(r, "b.part"), "b");
@@ -168,7 +269,12 @@ int main(void)
         SNAPSHOT_TEST(a_point_whose_content_has_yielded_is_not_listed),
         SNAPSHOT_TEST(a_change_with_a_late_clock_does_not_enter_an_earlier_snapshot),
         SNAPSHOT_TEST(temporary_files_never_change_the_snapshot_of_a_minute),
-        SNAPSHOT_TEST(now_has_the_temporary_files_from_before_the_next_change),
+        SNAPSHOT_TEST(now_keeps_its_temporary_files_whatever_becomes_of_them),
+        SNAPSHOT_TEST(a_later_temporary_file_never_enters_now),
+        SNAPSHOT_TEST(a_temporary_file_that_no_snapshot_has_leaves_no_history),
+        SNAPSHOT_TEST(a_temporary_file_does_not_change_the_time_of_its_directory_in_now),
+        SNAPSHOT_TEST(now_outlasts_the_record_of_an_earlier_seal),
+        SNAPSHOT_TEST(now_without_a_seal_has_the_temporary_files_from_before_the_next_change),
         SNAPSHOT_TEST(there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight),
         SNAPSHOT_TEST(a_point_that_the_index_has_forgotten_is_an_error),
         SNAPSHOT_TEST(only_canonical_names_of_the_past_exist),

@@ -1,5 +1,6 @@
 /* A snapshot gives a file's content of its time, or an error: never later bytes. */
 #include "fs/mount/write/wfile.h"
+#include "tests/support/meta_twist.h"
 #include "tests/support/trash_snapshot_rig.h"
 
 #include <time.h>
@@ -67,6 +68,43 @@ static void now_keeps_one_version_of_a_file_that_stays_open(void **state)
     srig_check(r, first, "db", "2222");
     srig_check(r, second, "db", "4444");
     assert_int_equal(kept_count(r), 2);
+}
+
+static void note_swap_flags(void *arg, struct meta_req *req)
+{
+    if (req->op == META_CHANGE && req->entry->kind == NS_E_SWAP)
+        *(uint32_t *)arg = req->entry->flags;
+}
+
+static void a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now(void **state)
+{
+    struct names_rig *r = srig_start(state, 0);
+    struct ns_entry late = {
+        .kind = NS_E_SWAP,
+        .content = { .kind = NS_CONTENT_INLINE, .bytes = "late", .bytes_len = 4, .size = 4 }
+    };
+    struct snapshot_file db;
+    struct file *f;
+    uint64_t root;
+
+    r->fs->meta = meta_twist_new(r->fs->meta);
+    meta_twist_set(r->fs->meta, note_swap_flags, &late.flags);
+    r->fs->shared = true;
+    f = names_rig_create(r, AT(r, "db"));
+    write_synced(r, f, 0, "1111");
+    write_synced(r, f, 0, "2222");
+    meta_twist_set(r->fs->meta, NULL, NULL);
+    assert_true((late.flags & NS_SWAP_CONTINUES) != 0);
+    assert_int_equal(kept_count(r), 0);
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    r->fs->shared = false;
+
+    root = srig_now();
+    assert_int_equal(srig_find(root, "db", &db), 0);
+    late.ino = db.ino;
+    late.base_version = db.attr.version;
+    assert_int_equal(vsfs_change(r->fs, &late, NULL), 0);
+    srig_check(r, root, "db", "2222");
 }
 
 static void now_keeps_each_length_of_a_growing_file(void **state)
@@ -194,6 +232,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         SNAPSHOT_TEST(now_keeps_one_version_of_a_file_that_stays_open),
+        SNAPSHOT_TEST(a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now),
         SNAPSHOT_TEST(now_keeps_each_length_of_a_growing_file),
         SNAPSHOT_TEST(a_minute_inside_a_run_of_writes_fails),
         SNAPSHOT_TEST(a_rename_before_the_write_does_not_hide_it),
