@@ -3,12 +3,13 @@
  *
  * Happy path: there is none. One whose deletion a history has recorded gets a TOMB, so that it is
  * no longer listed. Any other becomes a file of its own, or a held version of the file whose chunks
- * it shares. Failure: one that is incomplete, or cannot be such a version, stays on the nodes and
+ * it shares. Failure: one that is incomplete stays on the nodes and
  * in that list. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/rescue/salvage_merge.h"
 #include <stdlib.h>
+#include <sys/stat.h>
 
 static int segment_mark_used(void *arg, const struct vs_id *id)
 {
@@ -39,14 +40,25 @@ static int tomb_register(struct salvage *s, const struct salvage_note *n)
     return r;
 }
 
-/* A deleted file that must take the version returns only to its own directory. */
+static bool has_directory(struct salvage *s, uint64_t ino)
+{
+    struct ns_attr dir;
+
+    return ino != 0 && merge_attr_read(s->rebuild.ns, ino, &dir) == 0 && S_ISDIR(dir.mode) &&
+           dir.nlink > 0;
+}
+
+/* A deleted file that must take the version returns to its directory, or else to the root. */
 static int commit_add_version(struct history_merge *m, const struct file_about *about,
                               const struct merge_content *content)
 {
-    struct item dir = { .ours = about->parent != 0 ? about->parent : UINT64_MAX, .m = m };
+    static const char nameless[] = "old version";
+    const bool is_displaced = !has_directory(m->s, about->parent);
+    struct item dir = { .ours = is_displaced ? NS_INO_ROOT : about->parent, .m = m };
     struct item file = { .parent = &dir,
-                         .name = about->name,
-                         .name_len = about->name_len,
+                         .name = about->name_len > 0 ? about->name : nameless,
+                         .name_len = about->name_len > 0 ? about->name_len : sizeof(nameless) - 1,
+                         .is_displaced = is_displaced,
                          .is_in_trash = true,
                          .m = m };
 
