@@ -30,7 +30,9 @@ SHAPES = {
     "large-hole-in-middle": (10 * MIB + 1, [(0, 70001), (10 * MIB - 70000, 10 * MIB + 1)]),
 }
 RSYNC = "rsync -aI {} $FROM/ $TO/"
-# command, and what the destination has before: nothing, the first half, or longer, other files
+# command, and what the destination has before: nothing, the first half, or longer, other files; or
+# files that fallocate(1) has made, with these options and so many bytes too many
+ALLOCATED = {"allocated": ([], 0), "allocated-longer": ([], 70001), "reserved": (["-n"], 70001)}
 RUNS = [
     (RSYNC.format("-S --preallocate"), ["nothing", "inbox"]),
     (RSYNC.format("--preallocate"), ["nothing"]),
@@ -39,7 +41,10 @@ RUNS = [
     (RSYNC.format("-S --preallocate --inplace --no-whole-file"), ["half", "longer"]),
     (RSYNC.format("--preallocate --append"), ["half"]),
     (RSYNC.format("--preallocate --append-verify"), ["half"]),
-    ("cp -r --sparse=always $FROM/. $TO", ["longer", "inbox"]),
+    (RSYNC.format("-S --preallocate --inplace"), list(ALLOCATED)),
+    (RSYNC.format("-S --inplace --no-whole-file"), ["allocated-longer"]),
+    (RSYNC.format("--preallocate --append"), ["reserved"]),
+    ("cp -r --sparse=always $FROM/. $TO", ["longer", "inbox", "allocated-longer"]),
     ("cp -r --sparse=never $FROM/small* $FROM/hole* $TO", ["nothing"]),
     ("tar -C $FROM -cSf - . | tar -C $TO -xf - --overwrite", ["longer"]),
 ]
@@ -93,6 +98,10 @@ def make_sources():
 
 def prepare(folder, before):
     os.mkdir(folder)
+    for name, (size, _) in SHAPES.items() if before in ALLOCATED else []:
+        options, more = ALLOCATED[before]
+        open(f"{folder}/{name}", "wb").close()
+        subprocess.run(["fallocate", *options, "-l", str(size + more), f"{folder}/{name}"], check=True)
     for name, (size, _) in SHAPES.items() if before in ("half", "longer") else []:
         with open(f"{folder}/{name}", "wb") as file:
             file.write(read(f"{WORK}/source/{name}")[:min(size // 2, MIB)] if before == "half"
@@ -173,6 +182,34 @@ def check_calls():
             os.close(fd)
 
 
+def check_reopened():
+    """As a torrent client: allocate, close, and open the file again for each piece. Once it is
+    closed, st_blocks covers what SEEK_DATA shows, and that is what ext4 shows."""
+    unit = 128 * KIB
+    sequences = {
+        "unwritten": [(fallocate, 0, 0, 8)],
+        "pieces": [(fallocate, 0, 0, 8), (write, 5, 1), (write, 1, 2), (fallocate, 0, 0, 8), (write, 7, 1)],
+        "reserved": [(fallocate, KEEP_SIZE, 0, 8), (write, 0, 1), (write, 3, 1)],
+        "cut": [(write, 0, 2), (fallocate, 0, 0, 8), (fallocate, PUNCH, 0, 1), (os.ftruncate, 4)],
+    }
+    for top in EXT4, MOUNT:
+        os.mkdir(f"{top}/reopened")
+    for name, sequence in sequences.items():
+        for step, (call, *arguments) in enumerate(sequence):
+            mode = [arguments.pop(0)] if call is fallocate else []
+            seen = []
+            for top in EXT4, MOUNT:
+                with open(os.open(f"{top}/reopened/{name}", os.O_RDWR | os.O_CREAT), "wb") as file:
+                    call(file.fileno(), *mode, *(n * unit for n in arguments))
+                with open(f"{top}/reopened/{name}", "rb") as file:
+                    seen.append((os.fstat(file.fileno()).st_size, data_ranges(file.fileno())))
+            expect(f"size and data of {name} after step {step}", *seen)
+            blocks = os.stat(f"{MOUNT}/reopened/{name}").st_blocks
+            if blocks * 512 < sum(end - start for start, end in seen[1][1]):
+                differences.append(f"{name} has {blocks} blocks after step {step}, for the data {seen[1][1]}")
+    check_readers("preallocated files", f"{EXT4}/reopened", f"{MOUNT}/reopened", lambda: None)
+
+
 def open_files(folder):
     """Return descriptors and mappings of files whose only data is not committed."""
     os.mkdir(folder)
@@ -214,6 +251,7 @@ make_sources()
 check_writers()
 check_readers("stored files", f"{WORK}/source", f"{MOUNT}/run0", lambda: None)
 check_calls()
+check_reopened()
 check_open_files()
 print("\n".join(differences))
 sys.exit(1 if differences else 0)
