@@ -21,6 +21,7 @@
 
 #include "meta/model/fields.h"
 #include "meta/model/manifest.h"
+#include "meta/model/trash_xattrs.h"
 #include "meta/model/types.h"
 
 #define TRASH_DAYS_DEFAULT   7
@@ -110,9 +111,7 @@ struct trash_record {
     struct trash_place place, new_place;
     const void *value; /* XATTR: the old one */
     size_t value_len;
-    /* REMOVED and RENAMED, once there is a seal: the cookie of a temporary name that is lost.
-     * SEALED: that of struct trash_seal. */
-    uint64_t cookie;
+    uint64_t cookie; /* of a temporary name that is lost after a seal; SEALED: the next one */
 };
 
 struct trash_inode {
@@ -140,26 +139,6 @@ struct trash_loss {
     uint64_t period, first_seq, files, bytes;
     uint64_t library_bytes; /* before the first of them */
 };
-
-/* The last seal (fs/mount/trash/keeper/seal.h). The log does not show when a temporary name was
- * made, but its cookie does: cookies ascend, and whatever takes over a cookie from before the seal
- * is logged. Such a name is *sealed*, and has a history like an ordinary one. */
-struct trash_seal {
-    uint64_t seq;    /* of its record; 0: there has never been one */
-    uint64_t cookie; /* the names that existed then have lower ones */
-    struct ns_time time;
-    bool is_outdated; /* A temporary name has been made since, without a record. */
-};
-
-/* The attribute of the root that writers read before a commit. It begins with a time (u64). */
-#define TRASH_SEAL_XATTR     NS_WRITERS_XATTR ".seal"
-#define TRASH_SEAL_TAG_SHIFT 16
-
-/* Return the bits in the flags of a SWAP that say which time its writer has found there. */
-static inline uint32_t trash_seal_tag(uint64_t time_ns)
-{
-    return (uint32_t)(1 + time_ns % UINT16_MAX) << TRASH_SEAL_TAG_SHIFT;
-}
 
 struct trash_state {
     uint32_t days; /* 0: off */

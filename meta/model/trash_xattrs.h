@@ -1,8 +1,11 @@
-/* trash_xattrs: the extended attributes of NS_INO_TRASH, through which clients read the trash.
+/* trash_xattrs: the extended attributes of NS_INO_TRASH, through which clients read the trash,
+ * and the seal, which they read from the root.
  *
- * A record that does not exist gives -ENOENT, and an unknown name -ENODATA. */
+ * A record that does not exist gives -ENOENT, and an unknown name -ENODATA. Pure. */
 #ifndef VS_META_MODEL_TRASH_XATTRS_H
 #define VS_META_MODEL_TRASH_XATTRS_H
+
+#include "meta/model/types.h"
 
 #define TRASH_PAGE_BYTES (256u << 10) /* A page ends with the item that reaches this size. */
 
@@ -21,5 +24,25 @@
 
 /* "records.7+1+20" is a page of the log with only the records 7, 8 and 28, as far as they exist. */
 #define TRASH_READ_RECORDS "records."
+
+/* The last seal (fs/mount/trash/keeper/seal.h). The log does not show when a temporary name was
+ * made, but its cookie does: cookies ascend, and whatever takes over a cookie from before the seal
+ * is logged. Such a name is *sealed*, and has a history like an ordinary one. */
+struct trash_seal {
+    uint64_t seq;    /* of its record; 0: there has never been one */
+    uint64_t cookie; /* the names that existed then have lower ones */
+    struct ns_time time;
+    bool is_outdated; /* A temporary name has been made since, without a record. */
+};
+
+/* The attribute of the root that writers read before a commit. It begins with a time (u64). */
+#define TRASH_SEAL_XATTR     NS_WRITERS_XATTR ".seal"
+#define TRASH_SEAL_TAG_SHIFT 16
+
+/* Return the bits in the flags of a SWAP that say which time its writer has found there. */
+static inline uint32_t trash_seal_tag(uint64_t time_ns)
+{
+    return (uint32_t)(1 + time_ns % UINT16_MAX) << TRASH_SEAL_TAG_SHIFT;
+}
 
 #endif
