@@ -74,7 +74,8 @@ static inline bool ns_trash_has_ages(const struct ns_tx *tx)
     return !ns_entry_is_older_than(tx, 10);
 }
 
-/* The trash logs seals, and keeps the temporary files that they cover (struct trash_seal). */
+/* The trash logs seals, and keeps the temporary files that they cover (struct trash_seal).
+ * It also logs the attributes of the root. */
 static inline bool ns_trash_has_seals(const struct ns_tx *tx)
 {
     return !ns_entry_is_older_than(tx, 12);

@@ -14,6 +14,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+/* Such attributes of the root are the settings and keys of the library, which have no history. */
+#define SETTINGS_PREFIX "user.vstack"
+
 /* The copy commands delete such a file only while its source still exists. */
 #define COPY_TEMPORARY_PREFIX ".vstackfs-"
 
@@ -504,13 +507,27 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     ns_trash_store(tx, &s);
 }
 
+static bool logs_attributes(const struct ns_tx *tx, const struct ns_inode *i)
+{
+    if (i->attr.ino == NS_INO_ROOT)
+        return ns_trash_has_seals(tx);
+    return i->attr.ino >= NS_INO_FIRST && i->attr.nlink > 0;
+}
+
+static bool is_library_setting(const struct ns_entry *e, const struct ns_inode *i)
+{
+    const size_t len = strlen(SETTINGS_PREFIX);
+
+    return i->attr.ino == NS_INO_ROOT && e->name_len >= len &&
+           memcmp(e->name, SETTINGS_PREFIX, len) == 0;
+}
+
 void ns_trash_attr(struct ns_tx *tx, const struct ns_inode *i, uint32_t set)
 {
     struct trash_record t;
     struct trash_state s;
 
-    if ((set & ~(uint32_t)NS_SET_FLAGS) == 0 || i->attr.ino < NS_INO_FIRST || i->attr.nlink == 0 ||
-        !is_on(tx, &s))
+    if ((set & ~(uint32_t)NS_SET_FLAGS) == 0 || !logs_attributes(tx, i) || !is_on(tx, &s))
         return;
     if ((set & NS_SET_MTIME) != 0)
         ns_age_touched(tx, i);
@@ -527,8 +544,7 @@ void ns_trash_xattr(struct ns_tx *tx, const struct ns_entry *e, const struct ns_
     struct trash_state s;
 
     ns_trash_note_policy(tx, e, i);
-    /* The attributes of the root are the settings and keys of the library. */
-    if (i->attr.ino < NS_INO_FIRST || i->attr.nlink == 0 || !is_on(tx, &s))
+    if (!logs_attributes(tx, i) || is_library_setting(e, i) || !is_on(tx, &s))
         return;
     t = record_of(tx, &s, TRASH_XATTR, i);
     t.place = (struct trash_place){ .name = e->name, .name_len = e->name_len };

@@ -73,4 +73,21 @@ for name in mode acl owner; do
     equal "the content of $name" "$(cat "open/$name (2)")" secret
     equal "the permissions of $name" "$(getfacl -n "open/$name (2)" | tail -n +2)" "$(getfacl -n "open/$name" | tail -n +2)"
 done
+
+echo "== the top directory of a snapshot keeps its attributes, and is closed with the library's"
+attributes() { stat -c '%a %u:%g' "$1" && getfacl -cnp "$1" && getfattr --absolute-names --only-values -n user.note "$1"; }
+setfattr -n user.note -v before "$MNT"
+since=$(now)
+old=$(realpath .vstack/snapshots/now)
+before=$(attributes "$old") modified=$(stat -c %y "$old")
+touch video.part
+setfattr -n user.note -v after "$MNT"
+setfacl -m u:1001:rwx "$MNT"
+chown 1001:1001 "$MNT"
+chmod 711 "$MNT"
+equal "the top directory of the snapshot" "$(attributes "$old")" "$before"
+equal "its time" "$(stat -c %y "$old")" "$modified"
+refute as_nobody ls "$old"
+vs undo --permissions --since "$since" "$MNT"
+equal "the top directory after an undo" "$(attributes "$MNT")" "$before"
 cd /

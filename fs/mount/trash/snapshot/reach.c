@@ -37,7 +37,6 @@ int reach_inode(const struct snapshot_env *s, uint64_t node, unsigned access)
     for (size_t n = 0; n < events.count; n++)
         may_have_changed |= events.v[n].kind == TRASH_ATTR || events.v[n].kind == TRASH_XATTR;
     free(events.v);
-    /* The log does not have the attributes of the root, so a snapshot has the present ones. */
     return r < 0 || !may_have_changed ? r : check_live(s, snapshot_ino(node), access, &attr);
 }
 
