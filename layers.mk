@@ -91,6 +91,9 @@ ROOMS += fs/mount/jobs
 # Keeping the trash: expiry, space, holds and their alarms, and the points of snapshots
 ROOMS += fs/mount/trash/keeper
 
+# Pure: what the trash purges, holds and reports. Only its simulation uses it so far
+ROOMS += fs/mount/trash/retention
+
 # The snapshots and the log of the metadata on the nodes
 ROOMS += fs/mount/metadata_log
 
