@@ -217,5 +217,8 @@ ROOMS += common/expiry
 # Operating system wrappers: threads, files, services and logs
 ROOMS += common/os
 
+# Keeping a user's file that has the name of one of V-Stack's
+ROOMS += common/foreign
+
 # Basic types and utilities
 ROOMS += common/base

@@ -4,7 +4,7 @@
  * Failure modes: an interrupted call (EINTR) is repeated, except fdatasync and fsync: after any
  * error of those nobody knows what is on the disk (see file_io.h), so the error is returned to the
  * caller. A write that makes no progress is -EIO. */
-#include "common/os/file_io.h"
+#include "common/os/file_io_posix.h"
 
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
@@ -29,6 +29,7 @@ struct posix_io {
     struct vs_io io;
     int dir_fd;
     bool is_read_only;
+    own_file_fn *is_own; /* NULL: files are not examined */
     pthread_mutex_t lock;
     struct device_identity device; /* found at the first use, under `lock` */
     _Atomic uint64_t reads, slow_reads, failed_reads;
@@ -38,6 +39,8 @@ struct posix_file {
     struct vs_file file;
     struct posix_io *io;
     int fd;
+    char name[VS_IO_NAME_BYTES_MAX + 1];
+    _Atomic off_t own_bytes; /* its size when it was last known to be V-Stack's own */
 };
 
 /* To a store, a quota that is used up is a full disk. */
@@ -95,6 +98,7 @@ static int posix_open(struct vs_io *io, const char *name, unsigned how, struct v
         return r;
     }
     *f = (struct posix_file){ .io = vs_container_of(io, struct posix_io, io), .fd = fd };
+    snprintf(f->name, sizeof(f->name), "%s", name);
     *ret = &f->file;
     return 0;
 }
@@ -173,12 +177,47 @@ static int iov_advance(struct iovec *iov, int count, size_t written)
     return first;
 }
 
+/* Call this before a name is unlinked or replaced. Returns 1 if its file was set aside. */
+static int guard_name(struct vs_io *io, const char *name)
+{
+    const struct posix_io *p = vs_container_of(io, struct posix_io, io);
+
+    return p->is_own != NULL ? foreign_file_set_aside(p->dir_fd, name, p->is_own) : 0;
+}
+
+/* Call this before a file is changed. cp(1) overwrites a file in place, even an open one. */
+static int guard_file(struct vs_file *file)
+{
+    struct posix_file *f = vs_container_of(file, struct posix_file, file);
+    struct stat st;
+    int r;
+
+    if (f->io->is_own == NULL)
+        return 0;
+    if (fstat(f->fd, &st) < 0)
+        return last_error();
+    if (st.st_size == f->own_bytes)
+        return 0;
+    r = f->io->is_own(f->name, f->fd);
+    if (r < 0)
+        return r;
+    if (r == 0) {
+        r = guard_name(&f->io->io, f->name);
+        return r < 0 ? r : -ENOENT;
+    }
+    f->own_bytes = st.st_size;
+    return 0;
+}
+
 static int posix_pwritev(struct vs_file *f, const struct iovec *iov, int iovcnt, uint64_t offset)
 {
     struct iovec rest[VS_IO_IOV_MAX];
+    const int r = guard_file(f);
     int first = 0;
 
     VS_ASSERT(iovcnt <= VS_IO_IOV_MAX);
+    if (r < 0)
+        return r;
     memcpy(rest, iov, (size_t)iovcnt * sizeof(*iov));
     first = iov_advance(rest, iovcnt, 0); /* This call skips empty entries at the front. */
     while (first < iovcnt) {
@@ -203,8 +242,10 @@ static int posix_fdatasync(struct vs_file *f)
 
 static int do_fallocate(struct vs_file *f, int mode, uint64_t offset, uint64_t len)
 {
-    int r;
+    int r = guard_file(f);
 
+    if (r < 0)
+        return r;
     do
         r = fallocate(file_fd(f), mode, (off_t)offset, (off_t)len);
     while (r < 0 && errno == EINTR);
@@ -213,9 +254,14 @@ static int do_fallocate(struct vs_file *f, int mode, uint64_t offset, uint64_t l
     return errno == ENOSYS ? -EOPNOTSUPP : last_error();
 }
 
-static int posix_allocate(struct vs_file *f, uint64_t offset, uint64_t len)
+static int posix_allocate(struct vs_file *file, uint64_t offset, uint64_t len)
 {
-    return do_fallocate(f, 0, offset, len);
+    struct posix_file *f = vs_container_of(file, struct posix_file, file);
+    const int r = do_fallocate(file, 0, offset, len);
+
+    if (r == 0 && f->own_bytes < (off_t)(offset + len)) /* This saves reading the new zeros. */
+        f->own_bytes = (off_t)(offset + len);
+    return r;
 }
 
 static int posix_punch(struct vs_file *f, uint64_t offset, uint64_t len)
@@ -225,8 +271,10 @@ static int posix_punch(struct vs_file *f, uint64_t offset, uint64_t len)
 
 static int posix_truncate(struct vs_file *f, uint64_t file_bytes)
 {
-    int r;
+    int r = guard_file(f);
 
+    if (r < 0)
+        return r;
     do
         r = ftruncate(file_fd(f), (off_t)file_bytes);
     while (r < 0 && errno == EINTR);
@@ -261,15 +309,19 @@ static void posix_drop_cache(struct vs_file *f, uint64_t offset, uint64_t len)
 
 static int posix_unlink(struct vs_io *io, const char *name)
 {
-    if (io_is_read_only(io))
-        return -EROFS;
+    const int r = io_is_read_only(io) ? -EROFS : guard_name(io, name);
+
+    if (r != 0)
+        return r < 0 ? r : 0;
     return unlinkat(io_dir_fd(io), name, 0) < 0 ? last_error() : 0;
 }
 
 static int posix_rename(struct vs_io *io, const char *from, const char *to)
 {
-    if (io_is_read_only(io))
-        return -EROFS;
+    const int r = io_is_read_only(io) ? -EROFS : guard_name(io, to);
+
+    if (r < 0)
+        return r;
     return renameat(io_dir_fd(io), from, io_dir_fd(io), to) < 0 ? last_error() : 0;
 }
 
@@ -406,5 +458,14 @@ int vs_io_posix_new_read_only(struct vs_io **ret, const char *path)
 
     if (r == 0)
         vs_container_of(*ret, struct posix_io, io)->is_read_only = true;
+    return r;
+}
+
+int vs_io_posix_new_guarded(struct vs_io **ret, const char *path, own_file_fn *is_own)
+{
+    const int r = vs_io_posix_new(ret, path);
+
+    if (r == 0)
+        vs_container_of(*ret, struct posix_io, io)->is_own = is_own;
     return r;
 }

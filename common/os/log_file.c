@@ -2,6 +2,8 @@
  * file atomically: a line that another thread writes meanwhile goes to one of the two, whole. */
 #include "common/os/log_file.h"
 
+#include "common/foreign/foreign_file.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -55,6 +57,8 @@ int log_file_open(const char *path)
     int r = log_file_remember(path);
 
     if (r == 0)
+        r = foreign_file_set_aside(log_dir, log_name, own_file_is_text);
+    if (r >= 0)
         r = log_file_take();
     if (r < 0)
         log_file_forget();

@@ -1,6 +1,7 @@
 /* text_file: loads a small file, and replaces it atomically. */
 #include "common/os/text_file.h"
 #include "common/base/cleanup.h"
+#include "common/foreign/foreign_file.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -122,7 +123,9 @@ int text_file_remove(const char *path)
 
 int text_file_save(const char *path, const char *text, mode_t mode)
 {
-    return text_file_save_bytes(path, text, strlen(text), mode);
+    const int r = foreign_file_set_aside(AT_FDCWD, path, own_file_is_text);
+
+    return r < 0 ? r : text_file_save_bytes(path, text, strlen(text), mode);
 }
 
 int text_file_save_bytes(const char *path, const void *bytes, size_t len, mode_t mode)

@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/foreign/foreign_file.h"
 #include "common/os/child.h"
 #include "common/os/log_file.h"
 #include "common/os/log_queue.h"
@@ -171,7 +172,8 @@ static void mount_log_rotate(const struct mounting *m)
     if (m->log[0] == '\0' || fstatat(dir, MOUNT_LOG_NAME, &st, 0) < 0 ||
         st.st_size <= MOUNT_LOG_BYTES_MAX)
         return;
-    if (renameat(dir, MOUNT_LOG_NAME, dir, MOUNT_LOG_NAME ".1") < 0)
+    if (foreign_file_set_aside(dir, MOUNT_LOG_NAME ".1", own_file_is_text) < 0 ||
+        renameat(dir, MOUNT_LOG_NAME, dir, MOUNT_LOG_NAME ".1") < 0)
         vs_warn("%s: cannot be renamed -> the log keeps growing", m->log);
     log_file_reopen();
 }

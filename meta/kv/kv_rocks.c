@@ -268,6 +268,7 @@ static void kv_rocks_close(struct kv *kv)
     pthread_rwlock_destroy(&k->db_lock);
     pthread_mutex_destroy(&k->views_lock);
     pinned_dir_close(&k->info_dir);
+    rocks_guard_close(&k->guard);
     free(k->dir);
     rocks.writebatch_destroy(k->batch);
     rocks.flushoptions_destroy(k->flush);
@@ -418,6 +419,22 @@ int kv_mem_new(struct kv **ret)
     return kv_rocks_start(ret, "/memory", OPEN_IN_MEMORY, KV_NAMESPACE);
 }
 
+static int keep_foreign_files_of(const char *dir)
+{
+    VS_AUTO_FD int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    VS_AUTO_FD int parent_fd = -1;
+    struct rocks_guard guard = { 0 };
+    int r;
+
+    if (dir_fd >= 0)
+        parent_fd = openat(dir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (parent_fd < 0)
+        return -errno;
+    r = rocks_guard_run(&guard, dir_fd, parent_fd);
+    rocks_guard_close(&guard);
+    return r;
+}
+
 int kv_rocks_remove(const char *dir)
 {
     rocksdb_options_t *o;
@@ -427,6 +444,8 @@ int kv_rocks_remove(const char *dir)
     if (access(dir, F_OK) != 0)
         return errno == ENOENT ? 0 : -errno;
     r = librocks_load();
+    if (r == 0)
+        r = keep_foreign_files_of(dir);
     if (r < 0)
         return r;
     o = rocks.options_create();

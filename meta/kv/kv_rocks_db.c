@@ -4,6 +4,7 @@
  * only some errors, so the database is closed and opened again, with space from the reserve, and
  * the write is repeated. While that fails, a read-only instance serves the reads. */
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/free_space.h"
@@ -42,6 +43,22 @@ static int choose_recovery(struct kv_rocks *k)
     return state < 0 ? state : 0;
 }
 
+static int keep_foreign_files(struct kv_rocks *k)
+{
+    return k->is_writable ? rocks_guard_run(&k->guard, k->dir_fd, k->parent_fd) : 0;
+}
+
+/* A write must not fail for want of a descriptor, which RocksDB itself would not need. */
+static int keep_foreign_files_if_due(struct kv_rocks *k)
+{
+    int r;
+
+    if (!k->is_writable)
+        return 0;
+    r = rocks_guard_run_if_due(&k->guard, k->dir_fd, k->parent_fd, vs_now_ns(&vs_clock_system));
+    return r == -EMFILE || r == -ENFILE ? 0 : r;
+}
+
 static void remove_dir_with_files(const char *path)
 {
     DIR *dir = opendir(path);
@@ -65,6 +82,9 @@ static int db_open(struct kv_rocks *k, bool read_only)
     int r = choose_recovery(k);
     bool has_info_dir;
 
+    k->is_writable = !read_only && k->dir_fd >= 0;
+    if (r == 0)
+        r = keep_foreign_files(k);
     if (r < 0)
         return r;
     pinned_dir_close(&k->info_dir);
@@ -104,8 +124,10 @@ void kv_rocks_db_close(struct kv_rocks *k)
             rocks.iter_destroy(v->it);
         v->it = NULL;
     }
-    if (k->db != NULL)
+    if (k->db != NULL) {
+        (void)keep_foreign_files(k); /* A close cannot be refused. */
         rocks.close(k->db);
+    }
     k->db = NULL;
 }
 
@@ -135,6 +157,8 @@ static int db_write_once(struct kv_rocks *k, const rocksdb_writeoptions_t *write
     char *err = NULL;
     int r = k->must_reopen ? db_reopen(k) : 0;
 
+    if (r == 0)
+        r = write != NULL ? keep_foreign_files_if_due(k) : keep_foreign_files(k);
     if (r < 0)
         return r;
     if (write != NULL)

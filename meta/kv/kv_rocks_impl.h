@@ -9,6 +9,7 @@
 #include "common/os/pinned_dir.h"
 #include "meta/kv/kv.h"
 #include "meta/kv/librocks.h"
+#include "meta/kv/rocks_guard.h"
 #include <pthread.h>
 
 struct kv_rocks {
@@ -19,6 +20,8 @@ struct kv_rocks {
     /* The directory is locked, because RocksDB's own lock lapses during a reopen. Both are -1 for a
      * database in memory. */
     int dir_fd, parent_fd;
+    struct rocks_guard guard;
+    bool is_writable;           /* whether `db` is on a disk, and open for writing */
     struct pinned_dir info_dir; /* the deleted directory of RocksDB's own log */
     pthread_rwlock_t db_lock;
     rocksdb_t *db; /* NULL if it could not be reopened */

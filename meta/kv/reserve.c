@@ -2,6 +2,7 @@
  * deleted in descending order, so one stat(2) shows that the reserve is complete. */
 #include "meta/kv/reserve.h"
 #include "common/base/cleanup.h"
+#include "common/foreign/foreign_file.h"
 #include "common/os/free_space.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -16,13 +17,23 @@ static const char *file_name(unsigned number, char name[NAME_BYTES])
     return name;
 }
 
+static int is_reserve_file(const char *name, int fd)
+{
+    /* Blocks that were never written are no data, which saves reading them. */
+    if (lseek(fd, 0, SEEK_DATA) < 0 && errno == ENXIO)
+        return 1;
+    return own_file_is_blank(name, fd);
+}
+
 static int file_allocate(int dir_fd, unsigned number)
 {
     char name[NAME_BYTES];
-    VS_AUTO_FD int fd =
-        openat(dir_fd, file_name(number, name), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
-    int r;
+    VS_AUTO_FD int fd = -1;
+    int r = foreign_file_set_aside(dir_fd, file_name(number, name), is_reserve_file);
 
+    if (r < 0)
+        return r;
+    fd = openat(dir_fd, name, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (fd < 0)
         return -errno;
     do
@@ -59,9 +70,11 @@ bool kv_reserve_release(int dir_fd)
 {
     for (unsigned number = KV_RESERVE_FILES_MAX; number > 0; number--) {
         char name[NAME_BYTES];
-        VS_AUTO_FD int fd =
-            openat(dir_fd, file_name(number, name), O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+        VS_AUTO_FD int fd = -1;
 
+        if (foreign_file_set_aside(dir_fd, file_name(number, name), is_reserve_file) != 0)
+            continue;
+        fd = openat(dir_fd, name, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
         if (fd < 0 || unlinkat(dir_fd, name, 0) < 0)
             continue;
         /* XFS frees the blocks of a deleted file in the background, but truncates at once. */

@@ -7,7 +7,10 @@
 #include "common/base/codec.h"
 #include "common/base/crc.h"
 #include "common/base/err.h"
+#include "common/os/file_io_posix.h"
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #define SLOT_BYTES  VS_IO_BLOCK_BYTES
 #define SLOT_COUNT  2
@@ -58,17 +61,63 @@ static int slots_read(struct synced_count *s)
     return 0;
 }
 
+/* The file is ours if it ends with the record of a slot, or a slot has the magic. */
+static int is_own_file(const char *name, int fd)
+{
+    struct stat st;
+
+    if (fstat(fd, &st) < 0)
+        return -errno;
+    for (off_t at = 0; at < (off_t)SLOT_COUNT * SLOT_BYTES; at += SLOT_BYTES) {
+        uint8_t seen[sizeof(magic)];
+
+        if (st.st_size == at + RECORD_SIZE)
+            return 1;
+        if (pread(fd, seen, sizeof(seen), at) == sizeof(seen) &&
+            memcmp(seen, magic, sizeof(magic)) == 0)
+            return 1;
+    }
+    return own_file_is_blank(name, fd);
+}
+
+int synced_count_io_new(struct vs_io **ret, const char *path)
+{
+    return vs_io_posix_new_guarded(ret, path, is_own_file);
+}
+
+static int file_create(struct vs_io *io, struct vs_file **ret)
+{
+    const int r = vs_io_open(io, SYNCED_COUNT_NAME, VS_IO_WRITE | VS_IO_CREATE, ret);
+
+    return r < 0 ? r : vs_io_sync_dir(io);
+}
+
+static int slot_write(struct synced_count *s, const struct vs_buf *bytes)
+{
+    const uint64_t offset = (uint64_t)s->slot * SLOT_BYTES;
+    struct vs_file *fresh = NULL;
+    int r = vs_file_pwrite(s->file, bytes->data, bytes->len, offset);
+
+    if (r != -ENOENT)
+        return r;
+    r = file_create(s->file->io, &fresh); /* A foreign file was set aside. */
+    if (r < 0) {
+        vs_file_close(fresh);
+        return r;
+    }
+    vs_file_close(s->file);
+    s->file = fresh;
+    return vs_file_pwrite(s->file, bytes->data, bytes->len, offset);
+}
+
 int synced_count_open(struct synced_count *s, struct vs_io *io, const struct vs_id *cluster)
 {
     int r;
 
     *s = (struct synced_count){ .cluster = *cluster };
     r = vs_io_open(io, SYNCED_COUNT_NAME, VS_IO_WRITE, &s->file);
-    if (r == -ENOENT) {
-        r = vs_io_open(io, SYNCED_COUNT_NAME, VS_IO_WRITE | VS_IO_CREATE, &s->file);
-        if (r == 0)
-            r = vs_io_sync_dir(io);
-    }
+    if (r == -ENOENT)
+        r = file_create(io, &s->file);
     if (r == 0)
         r = slots_read(s);
     if (r < 0)
@@ -90,7 +139,7 @@ int synced_count_record(struct synced_count *s, uint64_t count)
         vs_wr_u32(&w, vs_crc32c(0, bytes.data, bytes.len));
     r = w.err;
     if (r == 0)
-        r = vs_file_pwrite(s->file, bytes.data, bytes.len, (uint64_t)s->slot * SLOT_BYTES);
+        r = slot_write(s, &bytes);
     if (r == 0)
         r = vs_file_fdatasync(s->file);
     vs_buf_close(&bytes);

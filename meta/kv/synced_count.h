@@ -21,6 +21,9 @@ struct synced_count {
     unsigned slot;     /* index of the slot to write next */
 };
 
+/* Open the directory of the file, so that a foreign file with its name is kept. */
+int synced_count_io_new(struct vs_io **ret, const char *path);
+
 /* Open the file in the directory `io`, which must stay valid until the close, or make it. A missing
  * or unreadable file proves nothing, so it counts as 0. -VS_EFORGOT: it belongs to another
  * cluster. */

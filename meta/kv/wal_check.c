@@ -17,11 +17,15 @@
 #define HEADER_BYTES   7u
 #define TYPE_FULL      1 /* a whole record */
 #define TYPE_FIRST     2 /* the first fragment of a record */
+#define TYPE_LAST      4
 #define CRC_MASK_DELTA 0xa282ead8u
 #define SECTOR_BYTES   512u
 /* A batch of the acceptor ends with a CRC, so it never ends in this many zeros. */
 #define TORN_ZEROS_MIN 8u
 #define LOG_BYTES_MAX  (256u << 20) /* a memtable and the largest batch, with a wide margin */
+
+#define BATCH_SEQUENCE_LIMIT (UINT64_C(1) << 40)
+#define BATCH_COUNT_LIMIT    (1u << 24)
 
 struct fragment {
     size_t end;         /* by its header, but within its block; may be past the end of the log */
@@ -82,6 +86,37 @@ static bool has_unwritten_part(const uint8_t *log, size_t len, size_t from, size
         if (is_zero(log + from, (end < len ? end : len) - from))
             return true;
         from = end;
+    }
+    return false;
+}
+
+/* A batch begins with its sequence number u64 and its count u32, whose high bytes are zero. */
+static bool begins_with_batch(const uint8_t *log, size_t len)
+{
+    struct vs_rd r = vs_rd_init(log, len);
+    uint64_t sequence;
+    uint32_t count;
+    uint8_t type;
+
+    (void)vs_rd_u32(&r);
+    (void)vs_rd_u16(&r);
+    type = vs_rd_u8(&r);
+    sequence = vs_rd_u64(&r);
+    count = vs_rd_u32(&r);
+    if (type != TYPE_FULL && type != TYPE_FIRST)
+        return false;
+    return sequence > 0 && sequence < BATCH_SEQUENCE_LIMIT && count < BATCH_COUNT_LIMIT;
+}
+
+bool wal_is_recognizable(const uint8_t *log, size_t len)
+{
+    if (begins_with_batch(log, len))
+        return true;
+    for (size_t at = 0; at + HEADER_BYTES <= len; at++) {
+        const uint8_t type = log[at + HEADER_BYTES - 1];
+
+        if (type >= TYPE_FULL && type <= TYPE_LAST && fragment_at(log, len, at).is_valid)
+            return true;
     }
     return false;
 }

@@ -11,6 +11,7 @@
 #ifndef VS_META_KV_WAL_CHECK_H
 #define VS_META_KV_WAL_CHECK_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,6 +19,9 @@ enum wal_state { WAL_INTACT, WAL_TORN, WAL_DAMAGED };
 
 /* Check the content of one log. */
 enum wal_state wal_check(const uint8_t *log, size_t len);
+
+/* Say whether this is the beginning of a log or a MANIFEST, however torn or damaged. */
+bool wal_is_recognizable(const uint8_t *log, size_t len);
 
 /* Check all logs of the database in `dir`, and change nothing. WAL_TORN: only the newest one is
  * torn. Returns an enum wal_state, or the error of reading a log. */

@@ -3,6 +3,7 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/os/file_io.h"
+#include "meta/kv/synced_count.h"
 #include "meta/model/entry.h"
 #include "meta/names/read.h"
 #include <fcntl.h>
@@ -94,7 +95,7 @@ static int dir_open_acceptor(struct meta_dir *d, const struct meta_dir_config *c
             return r;
     }
     if (!config->in_memory) {
-        r = vs_io_posix_new(&d->io, config->dir);
+        r = synced_count_io_new(&d->io, config->dir);
         if (r < 0)
             return r == -ENOTDIR ? -ENOENT : r;
     }

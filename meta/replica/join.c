@@ -428,7 +428,7 @@ static int join_history(struct join *j)
 static int join_attempt(const struct meta_join_config *config)
 {
     struct join j = { .config = config };
-    int r = vs_io_posix_new(&j.io, config->dir);
+    int r = synced_count_io_new(&j.io, config->dir);
 
     if (r == 0)
         r = join_look(&j);

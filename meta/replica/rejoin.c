@@ -8,6 +8,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "meta/acceptor/reclaimed.h"
+#include "meta/kv/synced_count.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
 #include "meta/replica/history_gate.h"
@@ -42,7 +43,7 @@ static int rejoin_open(struct rejoin *l)
     int r = join_path(&l->j, "acceptor", path);
 
     if (r == 0)
-        r = vs_io_posix_new(&l->j.io, l->j.config->dir);
+        r = synced_count_io_new(&l->j.io, l->j.config->dir);
     if (r == 0)
         r = kv_rocks_open(&l->j.acceptor, path, false, KV_ACCEPTOR);
     if (r == 0)

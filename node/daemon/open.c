@@ -15,6 +15,7 @@
 #include "node/daemon/known_id.h"
 #include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
+#include "node/directory/node_file.h"
 #include "node/directory/node_readme.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
@@ -224,7 +225,7 @@ static int store_find(struct node *node, const struct node_options *o, int dir, 
     r = is_new ? check_new(o, why) : 0;
     if (r < 0)
         return r;
-    r = vs_io_posix_new(&io, node->dir.path);
+    r = node_file_io_new(&io, node->dir.path);
     if (r == 0) {
         r = is_new ? store_make(io, node, o) : sb_store_identify(io, &node->cluster, &node->uuid);
         if (r < 0)

@@ -1,12 +1,10 @@
-/* node_dir: the names of a node's files are those of docs/FORMAT.md. */
+/* node_dir: node/directory/node_file.h knows which files are a node's. */
 #include "node/directory/node_dir.h"
+#include "common/foreign/foreign_file.h"
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
-#include "node/directory/node_readme.h"
+#include "node/directory/node_file.h"
 #include "node/disk/format.h"
-#include "node/disk/format_journal.h"
-#include "node/disk/format_state.h"
-#include "node/disk/history_watch.h"
 #include "node/disk/store.h"
 #include <fcntl.h>
 #include <stdio.h>
@@ -68,31 +66,6 @@ int node_dir_is_unused(int at_fd, const char *path, char ret_other[NAME_MAX + 1]
     return vs_dir_has_only(at_fd, path, ignored, ret_other);
 }
 
-static bool is_node_file_name(const char *name)
-{
-    static const char *const fixed[] = { SB_IDENT_NAME,     SB_BALLAST_NAME, SB_FAULTS_NAME,
-                                         SB_HISTORY_NAME,   SB_SCRUB_NAME,   SB_REMOVED_NAME,
-                                         NODE_DIR_NAME_FILE };
-
-    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
-        if (strcmp(name, fixed[i]) == 0)
-            return true;
-    return sb_name_parse(name) != 0 || sb_ckpt_name_parse(name) != 0 ||
-           sb_journal_name_parse(name) != 0;
-}
-
-/* A file is replaced through NAME.tmp, and a checkpoint through idx.tmp. */
-static bool is_temporary_file_name(const char *name)
-{
-    const char *suffix = strrchr(name, '.');
-    char stem[NAME_MAX + 1];
-
-    if (suffix == NULL || strcmp(suffix, ".tmp") != 0)
-        return false;
-    snprintf(stem, sizeof(stem), "%.*s", (int)(suffix - name), name);
-    return strcmp(stem, "idx") == 0 || is_node_file_name(stem);
-}
-
 static bool is_expected_entry(const void *arg, int dir_fd, const char *name)
 {
     struct stat st;
@@ -103,8 +76,7 @@ static bool is_expected_entry(const void *arg, int dir_fd, const char *name)
         return vs_dir_is_empty(dir_fd, name) == 1;
     if (fstatat(dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
         return errno == ENOENT; /* The node is closing, and has just renamed it. */
-    return S_ISREG(st.st_mode) && (is_node_file_name(name) || is_temporary_file_name(name) ||
-                                   node_readme_is_ours(dir_fd, name));
+    return S_ISREG(st.st_mode) && foreign_file_check(dir_fd, name, node_file_is_own) == 0;
 }
 
 enum node_dir_content node_dir_inspect(const char *path, const struct vs_id *uuid,

@@ -1,6 +1,7 @@
 /* node_readme: the files are compiled into the programs, and recognized by their beginning. */
 #include "node/directory/node_readme.h"
 #include "common/base/cleanup.h"
+#include "common/foreign/foreign_file.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -73,13 +74,22 @@ void node_readme_write(const char *dir)
     }
 }
 
-bool node_readme_is_ours(int dir_fd, const char *name)
+static int has_beginning(const struct shipped_file *f, int fd)
 {
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
-        if (strcmp(name, files[i].temporary) == 0)
-            return true;
+    const size_t len = strlen(f->beginning);
+    VS_AUTO_FREE char *found = calloc(1, len + 1);
+
+    if (found == NULL)
+        return -ENOMEM;
+    if (pread(fd, found, len, 0) < 0)
+        return -errno;
+    return strcmp(found, f->beginning) == 0 ? 1 : own_file_is_blank(f->name, fd);
+}
+
+int node_readme_is_own(const char *name, int fd)
+{
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
         if (strcmp(name, files[i].name) == 0)
-            return state_of(dir_fd, &files[i]) != FILE_FOREIGN;
-    }
-    return false;
+            return has_beginning(&files[i], fd);
+    return -EPERM;
 }

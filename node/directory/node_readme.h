@@ -9,12 +9,10 @@
 #ifndef VS_NODE_DIRECTORY_NODE_README_H
 #define VS_NODE_DIRECTORY_NODE_README_H
 
-#include <stdbool.h>
-
 /* Call this only for a directory in which the node has just been opened. */
 void node_readme_write(const char *dir);
 
-/* Say whether the entry `name` is one of these files, from any version, or its temporary file. */
-bool node_readme_is_ours(int dir_fd, const char *name);
+/* An own_file_fn for these files, of any version. -EPERM: none of them has this name. */
+int node_readme_is_own(const char *name, int fd);
 
 #endif

@@ -283,7 +283,7 @@ static int file_open(struct sb_replay *rp, const struct found_file *found,
     }
     vs_file_close(fd);
     free(f);
-    return r;
+    return r == -ENOENT ? 0 : r; /* It was a foreign file, and now counts as missing. */
 }
 
 static int open_files(struct sb_replay *rp, struct found_files *found, struct sb_ckpt_files *known)

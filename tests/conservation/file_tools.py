@@ -6,7 +6,7 @@ import subprocess
 import administrator
 import paths
 from ledger import Intent
-from sandbox import OutsideSandbox, check_command, is_within
+from sandbox import HOME, OutsideSandbox, check_command, is_within
 from world import NotNow, require
 
 MISTAKE_CHANCE = 0.2
@@ -25,20 +25,10 @@ def files_within(scene, directory):
     return [path for path in scene.census.files if is_within(path, directory)]
 
 
-def is_internal_file(scene, path):
-    """Whether a node or the metadata has a file of its own at this path."""
-    is_in_node = any(node.path == os.path.dirname(path) for node in scene.census.nodes)
-    is_in_metadata = any(is_within(path, directory) for directory in scene.census.metadata)
-    return (is_in_node or is_in_metadata) and path in scene.census.files and path not in scene.census.videos
-
-
 def note_damage(scene, removed, written):
     """Account for V-Stack's own files among the trees that are removed, and the files that are written."""
     touched = {path for tree in removed for path in files_within(scene, tree) if path not in scene.census.videos}
     touched |= set(written)
-    internal_files = {scene.census.locate(path) for path in written if is_internal_file(scene, path)}
-    if internal_files and scene.avoids('video-over-internal-file'):
-        scene.ledger.internal_files |= internal_files
     directories = {os.path.dirname(path) for path in touched}
     for disk in {node.disk for node in scene.census.nodes if node.path in directories}:
         scene.note_destroyed(disk, is_silent=True)
@@ -80,8 +70,6 @@ def draw_transfer(scene, dice):
 
 def move(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
-    if source in scene.census.videos and is_internal_file(scene, target):
-        require(not scene.avoids('video-over-internal-file'))
     aims = [] if target == source else [target]
     use_tool(scene, dice, ['mv', source, operand], aims, [source], written_files(scene, source, target))
 
@@ -89,6 +77,19 @@ def move(scene, dice):
 def copy(scene, dice):
     source, operand, target = draw_transfer(scene, dice)
     use_tool(scene, dice, ['cp', '-a', source, operand], [target], [], written_files(scene, source, target))
+
+
+def overwrite_own_file(scene, dice):
+    """The only copy of a video ends up under a name of a node or of the metadata."""
+    administrator.ensure_mounted(scene, dice)
+    source = f'{HOME}/stray.mkv'
+    write_file(scene, source, scene.new_content(dice))
+    target = dice.pick(dice.choice((paths.node_files, paths.metadata_files))(scene))
+    if dice.chance(0.5):
+        use_tool(scene, dice, ['mv', source, target], [target], [source], [target])
+    else:
+        use_tool(scene, dice, ['cp', source, target], [target], [], [target])
+        use_tool(scene, dice, ['rm', '-f', source], [source], [source])
 
 
 def synchronize(scene, dice):

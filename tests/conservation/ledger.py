@@ -101,7 +101,6 @@ class Ledger:
         self.mirrors = set()  # the Locations of their destinations
         self.mirror_paths = set()  # Locations that a mirror has written
         self.mirrored = set()  # (content, path below the destination) of those copies
-        self.internal_files = set()  # Locations of V-Stack's own files that the user has overwritten
         self.keep_s = {}  # disk: the shortest --keep that the user has given for a mirror on it
         self.remarks = []  # each change of what is owed, for the transcript
 
@@ -111,8 +110,6 @@ class Ledger:
         return [place for place in self.copies if place.content == content]
 
     def is_forfeited(self, place):
-        if Location(place.store, place.path) in self.internal_files:  # V-Stack may rewrite it at any time.
-            return True
         if LEFTOVER_NAME.fullmatch(os.path.basename(place.path)):
             return True
         return place.store in self.libraries and place.content in self.libraries[place.store].forfeited

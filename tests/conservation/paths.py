@@ -105,6 +105,10 @@ def metadata(scene):
     return [setup.data for setup in scene.setups] + list(scene.census.metadata)
 
 
+def metadata_files(scene):
+    return [path for path in scene.census.files if any(is_within(path, top) for top in scene.census.metadata)]
+
+
 def backups(scene):
     return [path for path in scene.census.files if path.endswith('.backup')]
 

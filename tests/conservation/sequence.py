@@ -16,6 +16,7 @@ STEPS = {
     'abandon_upload': (file_tools.abandon_upload, 0.5),
     'mv': (file_tools.move, 8),
     'cp': (file_tools.copy, 4),
+    'overwrite_own_file': (file_tools.overwrite_own_file, 0),  # `mv` and `cp` get there, but rarely.
     'rsync': (file_tools.synchronize, 3),
     'ln': (file_tools.link, 2),
     'rm': (file_tools.remove, 7),

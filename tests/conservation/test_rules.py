@@ -52,13 +52,6 @@ class Consent(unittest.TestCase):
         self.step(Intent([Location('lib', '')]), usb=['b'])
         self.assertIn(VIDEO, self.ledger.owed)
 
-    def test_a_copy_over_an_internal_file_is_no_second_copy(self):
-        self.ledger.internal_files.add(Location('usb', 'meta/reserve.1'))
-        self.step(lib=['archive/a'], usb=['meta/reserve.1'])
-        self.assertIn(VIDEO, self.ledger.owed)
-        self.step(Intent([Location('lib', '')]), usb=['meta/reserve.1'])
-        self.assert_due_for(7)
-
     def test_the_leftover_of_a_killed_import_is_no_second_copy(self):
         self.step(usb=['a'], lib=['.vstackfs-1763383a07cb2549.part'])
         self.step(lib=['.vstackfs-1763383a07cb2549.part'])

@@ -453,6 +453,7 @@ static int check_mount(struct doctor *d, const char *mount)
     }
     check_space(d, vs_json_get_text(status, "data"));
     check_stores(d, status);
+    doctor_check_foreign_files(d, status);
     check_trash(d, mount, vs_json_get(status, "trash"));
     if (!is_late)
         check_clocks(d, status);
@@ -514,6 +515,7 @@ static int check_place(struct doctor *d, struct cli_args *a)
     if (access(place, F_OK) < 0)
         return cli_fail("%s: %s", place, strerror(errno));
     check_space(d, place);
+    doctor_check_foreign_data(d, place);
     return 0;
 }
 

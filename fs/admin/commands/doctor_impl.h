@@ -20,6 +20,13 @@ void doctor_found(struct doctor *d, const char *check, const char *mend, const c
 /* Add a finding if the file system of this node allocates large blocks. */
 void doctor_check_block_size(struct doctor *d, const char *node, const char *path);
 
+/* ---- fs/admin/commands/doctor_foreign.c ---- */
+
+/* Add a finding for each foreign file that was kept: in the directories of a mount's library that
+ * are on this machine, or in a data directory alone. */
+void doctor_check_foreign_files(struct doctor *d, const struct vs_json *status);
+void doctor_check_foreign_data(struct doctor *d, const char *data);
+
 /* ---- fs/admin/commands/doctor_boot.c ---- */
 
 /* These two add a finding only for a problem. `path` may also be a URL or a bucket. */

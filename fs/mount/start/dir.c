@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/foreign/foreign_file.h"
 #include "common/os/dir.h"
 #include "common/os/free_space.h"
 #include "fs/mount/inode/handover.h"
@@ -82,7 +83,10 @@ static int data_lock(struct data_dir *d, struct vsfs *fs, char *why)
             fs->opt.data_dir, mount_point_of(fs->opt.data_dir, other) ? other : "MOUNTPOINT");
     if (r < 0)
         return vs_explain(r, why, "cannot lock %s: %s", path, vs_err_text(r));
-    /* This text is only for `vstackfs down` and users. The lock protects the directory. */
+    /* This text is only for `vstackfs down` and users. The lock protects the directory, and works
+     * on a foreign file too. */
+    if (own_file_is_text("lock", d->lock_fd) != 1)
+        return 0;
     if (ftruncate(d->lock_fd, 0) < 0 || dprintf(d->lock_fd, "%d\n", (int)getpid()) < 0)
         vs_debug("%s: cannot write the process ID", path);
     return 0;

@@ -3,6 +3,7 @@
 #include "fs/mount/start/path.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
+#include "common/foreign/foreign_file.h"
 #include "node/s3/place.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -57,10 +58,13 @@ int data_path_open_dir(const struct vsfs *fs, const char *name)
 int data_path_remove(const struct vsfs *fs, const char *name)
 {
     VS_AUTO_FD int dir = data_path_open_dir(fs, ".");
+    const int r = dir < 0 ? dir : foreign_file_set_aside(dir, name, own_file_is_text);
 
-    if (dir < 0)
-        return dir;
-    return unlinkat(dir, name, 0) < 0 || fsync(dir) < 0 ? -errno : 0;
+    if (r < 0)
+        return r;
+    if (r == 0 && unlinkat(dir, name, 0) < 0)
+        return -errno;
+    return fsync(dir) < 0 ? -errno : 0;
 }
 
 bool data_path_same(const char *a, const char *b)

@@ -7,6 +7,7 @@
 #include "fs/mount/start/known_mounts.h"
 #include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
+#include "node/directory/node_file.h"
 #include "node/directory/node_readme.h"
 #include "node/disk/store.h"
 #include "node/s3/s3_store.h"
@@ -53,7 +54,7 @@ int data_store_identify(const char *path, struct vs_id *ret_cluster, struct vs_i
 
     if (s3_place_is(path))
         return s3_store_identify(path, ret_cluster, ret_uuid, why);
-    r = vs_io_posix_new(&io, path);
+    r = node_file_io_new(&io, path);
     if (r < 0)
         return r;
     r = sb_store_identify(io, ret_cluster, ret_uuid);
@@ -114,7 +115,7 @@ int data_store_unformat(const char *path, const struct vs_id *cluster)
         /* Why a bucket cannot be asked is said when a store is to be made in it. */
         return r == -ENOTEMPTY || r == -ESTALE ? r : 0;
     }
-    r = vs_io_posix_new(&io, path);
+    r = node_file_io_new(&io, path);
     if (r == -ENOENT || r == -ENOTDIR)
         return 0;
     if (r < 0)
@@ -172,7 +173,7 @@ int data_store_open(struct vsfs *fs, const struct ns_node *node, const char *pat
 
     if (s3_place_is(path))
         return open_bucket(fs, node, path, ret, why);
-    r = vs_io_posix_new(&config.io, dir);
+    r = node_file_io_new(&config.io, dir);
     if (r == 0)
         r = sb_store_open(ret, &config, &rec);
     if (is_hidden_node(node, path, r))
@@ -239,7 +240,7 @@ static int format_directory(const struct vsfs *fs, const char *dir, const struct
         return r;
     if (r == 0)
         return -ENOTEMPTY;
-    r = vs_io_posix_new(&io, dir);
+    r = node_file_io_new(&io, dir);
     if (r < 0)
         return r;
     r = sb_store_format(io, &fs->cluster, uuid);
