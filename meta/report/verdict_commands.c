@@ -191,7 +191,7 @@ void verdict_remedy_return_nodes(const struct verdict_facts *f, struct problem_l
 {
     const unsigned hidden_count = remedy_uncover_nodes(f, p, down);
 
-    if (hidden_count == down->count)
+    if (hidden_count == down->count && !f->is_cluster) /* A daemon has to be started, too. */
         return;
     if (f->is_local_cluster) {
         problem_add_remedy(p, "To start the daemons that have exited, run:");

@@ -17,24 +17,29 @@ static int clone_mount(const char *directory)
     return (int)syscall(SYS_open_tree, AT_FDCWD, directory, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
 }
 
-bool hidden_node_find(const char *path, struct vs_id *ret_uuid)
+bool hidden_node_find_below(const struct mount_place *place, struct vs_id *ret_uuid)
 {
+    const char *last_slash = strrchr(place->mount_point, '/');
     char parent[PATH_MAX], hidden[PATH_MAX];
-    struct mount_place place;
     VS_AUTO_FD int below = -1;
-    const char *last_slash;
     int parent_len, len;
 
-    if (!mount_table_locate(path, &place) || strcmp(place.mount_point, "/") == 0)
+    if (strcmp(place->mount_point, "/") == 0)
         return false;
-    last_slash = strrchr(place.mount_point, '/');
     VS_ASSERT(last_slash != NULL);
-    parent_len = (int)(last_slash - place.mount_point) + 1;
-    snprintf(parent, sizeof(parent), "%.*s", parent_len, place.mount_point);
+    parent_len = (int)(last_slash - place->mount_point) + 1;
+    snprintf(parent, sizeof(parent), "%.*s", parent_len, place->mount_point);
 
     below = clone_mount(parent);
     if (below < 0)
         return false;
-    len = snprintf(hidden, sizeof(hidden), "/proc/self/fd/%d/%s", below, place.path + parent_len);
+    len = snprintf(hidden, sizeof(hidden), "/proc/self/fd/%d/%s", below, place->path + parent_len);
     return len < (int)sizeof(hidden) && node_dir_identify(hidden, ret_uuid) == 0;
+}
+
+bool hidden_node_find(const char *path, struct vs_id *ret_uuid)
+{
+    struct mount_place place;
+
+    return mount_table_locate(path, &place) && hidden_node_find_below(&place, ret_uuid);
 }

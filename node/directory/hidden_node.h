@@ -10,6 +10,7 @@
 #define VS_NODE_DIRECTORY_HIDDEN_NODE_H
 
 #include "common/base/id.h"
+#include "common/os/mount_table.h"
 #include <stdbool.h>
 
 /* The `why` in the health of such a node begins with these words. */
@@ -17,5 +18,7 @@
 
 /* Return whether `path` would hold a node if its present file system were unmounted. */
 bool hidden_node_find(const char *path, struct vs_id *ret_uuid);
+/* The same for a path that is resolved. It does not touch the file system on top. */
+bool hidden_node_find_below(const struct mount_place *place, struct vs_id *ret_uuid);
 
 #endif

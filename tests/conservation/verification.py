@@ -12,7 +12,7 @@ import accidents
 import administrator
 import sandbox
 from administrator import call_of
-from census import Census, has_content, walk
+from census import Census, Mount, has_content, read_json, walk
 from ledger import DAY_S
 from machine import Violation
 from scene import Setup
@@ -80,7 +80,8 @@ class Search:
         status = json.loads(self.run('status', options=[('--json', None), ('--mount', mountpoint)]).output)
         remedies = [remedy for problem in status.get('problems', []) for remedy in problem['remedies']]
         to_replace = {remedy['node'] for remedy in remedies if remedy.get('action') == 'replace'}
-        named = {node['path'] for node in status['nodes'] if 'hidden_by' in node and node['id'] not in to_replace}
+        places = Mount(mountpoint, '', '', status, cluster_file=status.get('cluster')).node_paths()
+        named = {places[node['id']] for node in status['nodes'] if 'hidden_by' in node and node['id'] not in to_replace}
         if mistaken := paths - named:
             raise Violation('status takes a hidden node for a failed disk', ', '.join(sorted(mistaken)))
 
@@ -98,6 +99,17 @@ class Search:
                 self.check_hidden_nodes(mountpoint, hidden_paths)
         self.scene.host.kill_all()
         return result.code == 0
+
+    def read_from_other_paths(self, setup, nodes):
+        """See docs/operations/DISK_FAULTS.md, "A mounted disk hides a node". The cluster gets its paths back."""
+        if not setup.is_cluster:
+            self.read_from(replace(setup, disks=[node.path for node in nodes]))
+            return
+        moves = {node.path: other.path for node in self.scene.census.nodes for other in nodes
+                 if node.uuid == other.uuid and sandbox.is_within(other.path, UNCOVERED)}
+        move_cluster_nodes(setup, moves)
+        self.read_from(setup)
+        move_cluster_nodes(setup, {new: old for old, new in moves.items()})
 
     def rebuild(self, nodes, remedy):
         """Build new metadata from the nodes, and read it. Return None, or why that failed."""
@@ -127,12 +139,11 @@ class Search:
                 raise Violation('a documented remedy aborts', failure)
 
     def read_uncovered(self, library, nodes):
-        """See docs/operations/DISK_FAULTS.md, "A mounted disk hides a node"."""
         with contextlib.ExitStack() as stack:
             nodes = [stack.enter_context(uncovered(self.scene, node)) for node in nodes]
             setup = self.scene.last_setups.get(library)
-            if setup and not setup.is_cluster:
-                self.read_from(replace(setup, disks=[node.path for node in nodes]))
+            if setup:
+                self.read_from_other_paths(setup, nodes)
             if self.missing:
                 self.rebuild(nodes, self.remedies()[0])
 
@@ -158,6 +169,15 @@ class Search:
                 accidents.copy_directory(directory, f'{RESCUE}{self.attempts}/meta')
                 self.read_from(Setup('', f'{RESCUE}{self.attempts}'))
         return self.missing
+
+
+def move_cluster_nodes(setup, moves):
+    path = Path(setup.data, 'cluster.json')
+    members = read_json(path)
+    for node in members.get('nodes', []):
+        node['data'] = moves.get(node['data'], node['data'])
+    if members:
+        path.write_text(json.dumps(members))
 
 
 def snapshot_before(entry):
@@ -313,8 +333,6 @@ def check_tolerance(scene, dice):
     nodes = [node for node in scene.census.nodes_of(mount.library) if node.path in mount.node_paths().values()]
     setup, tainted = scene.last_setups[mount.library], set(library.tainted_disks)
     hidden = [node for node in nodes if is_covered(scene, node)]
-    if hidden and setup.is_cluster and scene.avoids('hidden-cluster-node'):
-        tainted |= {node.disk for node in hidden}
     count = max(tolerances.values(), default=-1)
     if count < len(tainted):
         return
@@ -333,7 +351,7 @@ def check_tolerance(scene, dice):
             hidden_paths = {node.path for node in hidden if node.disk not in victims}
             search.read_from(setup, hidden_paths)
             if search.missing and hidden_paths:
-                search.read_from(replace(setup, disks=[node.path for node in survivors]))
+                search.read_from_other_paths(setup, survivors)
             if search.missing:
                 raise Violation('the stated fault tolerance is false', f'{count}: {describe(scene, search.missing)}')
         scene.say('# the metadata is deleted, too')
