@@ -49,7 +49,7 @@ same "$WORK/film.bin" "$MNT/film.bin"
 kill "${services[@]}"
 await "$PATIENCE_S" process_gone "${services[@]}"
 
-sed -i "s|/tls/|$CASE_DIR/volumes&|" "$WORK/cluster.json"
+sed -i "s|/tls/ca/|$CASE_DIR/volumes/tls-|" "$WORK/cluster.json"
 compose_up compose.yaml
 equal "services" "${#services[@]}" 9
 await "$PATIENCE_S" page mount
@@ -61,6 +61,14 @@ same "$WORK/film.bin" "$MNT/film.bin"
 await "$PATIENCE_S" is_complete
 has_usual_scheme() { [ "$(vattr "$MNT/film.bin" stored_as)" = rs:3+2 ]; }
 await "$PATIENCE_S" has_usual_scheme # An upload leaves out a node whose first heartbeat is late.
+
+# A service can read no key but its own. Only the replicas, which renew certificates, have that of the authority.
+keys_of() { # SERVICE
+    jq --yaml-input -r ".services.$1.volumes[] | .source? // split(\":\")[0]" "$WORK/config" | grep '^tls' |
+        while read -r volume; do find "$CASE_DIR/volumes/$volume" -name '*.key' -printf '%P\n'; done | sort | xargs
+}
+for service in n{1..5} mount; do equal "the keys of $service" "$(keys_of "$service")" own.key; done
+for service in meta{1..3}; do equal "the keys of $service" "$(keys_of "$service")" "ca.key own.key"; done
 
 # Without a certificate no daemon responds.
 for address in meta1:7101 n1:7001; do
