@@ -9,6 +9,7 @@
 #include "node/disk/format_state.h"
 #include "node/disk/history_watch.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -17,7 +18,8 @@
 #define TEMPORARY_SUFFIX       ".tmp"
 #define MAGIC_BYTES            4
 #define VERSION_HIGH_BYTE_AT   5
-#define RECORD_OFFSET_AT       40 /* where a record header has its own offset */
+#define RECORD_OFFSET_AT       40    /* where a record header has its own offset */
+#define READ_AHEAD_BYTES       65536 /* covers what the kernel caches for a read of the first block */
 /* A payload has at most 16 MiB, and a delete leaves its header, so this covers several. */
 #define RECORD_SEARCH_BYTES    (64u << 20)
 #define RECORD_SEARCH_FAILURES 8 /* Each unreadable block may take seconds. */
@@ -82,6 +84,8 @@ static int is_superblock_file(int fd)
 {
     const int r = has_header(fd, "VSSB", 2);
 
+    /* A cached header would let the node be reopened on a dead disk (node/disk/probe.c). */
+    (void)posix_fadvise(fd, 0, READ_AHEAD_BYTES, POSIX_FADV_DONTNEED);
     return r <= 0 && has_record(fd) ? 1 : r;
 }
 
