@@ -47,15 +47,13 @@ void verdict_rule_trash_hold(const struct verdict_facts *f, struct problem_list 
     problem_add_command(p, "vstackfs trash ls");
     add_folder(f, p, folder);
     problem_set_action(p, "trash", NULL);
-    /* The hold may be old, and an undo also removes what has arrived since. */
+    /* Without --damaged, these two would also cover the other files of the folder. */
     problem_add_remedy(p,
                        "If it was an accident, check this plan, and repeat it without --dry-run:");
-    problem_add_command(p, "vstackfs undo --dry-run --since %s", since);
-    if (!f->is_mass_change && f->now_s - f->trash_held_since_s > TRASH_DAY_S)
-        problem_add_command(p, " --damaged");
+    problem_add_command(p, "vstackfs undo --dry-run --since %s --damaged", since);
     add_folder(f, p, folder);
     problem_add_remedy(p, "When the files are as you want them, run:");
-    problem_add_command(p, "vstackfs trash release");
+    problem_add_command(p, "vstackfs trash release --damaged");
     add_folder(f, p, folder);
     if (folder[0] == '\0' || f->is_policy_hold)
         return;

@@ -272,7 +272,7 @@ const struct cli_command cli_commands[] = {
       "Restores what was deleted at or below PATH, and never overwrites. If PATH is an existing "
       "file, its previous content is restored beside it under a numbered name.",
       "vstackfs trash restore /mnt/videos/wedding.mkv", .finds_mount = true },
-    { "trash release", "[PATH]", cli_trash, "--json --mount", "release a hold",
+    { "trash release", "[PATH]", cli_trash, "--damaged --json --mount", "release a hold",
       "Held files at or below PATH become ordinary trash, which yields to new data, and "
       "expires after the full retention.",
       "vstackfs trash release", .finds_mount = true },

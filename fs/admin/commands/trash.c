@@ -145,16 +145,30 @@ static void print_change_list(const struct vs_json *j)
     }
 }
 
+static void print_last_copies(const struct vs_json *j, bool is_dry_run)
+{
+    const unsigned long long files = cli_number(j, "last_copies");
+    const unsigned long long days = cli_number(vs_json_get(j, "trash"), "days");
+    char size[CLI_SIZE_BYTES];
+
+    if (files > 0)
+        printf("the newer content of %llu file%s (%s) %s to the trash for up to %llu day%s; it "
+               "may be the last copy\n",
+               files, plural(files), cli_size(cli_number(j, "last_copy_bytes"), size),
+               is_dry_run ? "would go" : "went", days, plural(days));
+}
+
 static void print_changes(const struct vs_json *j, bool is_dry_run)
 {
     const unsigned long long changed = cli_number(j, "changed");
 
     print_change_list(j);
     printf("%llu change%s %s\n", changed, plural(changed), is_dry_run ? "would be made" : "made");
+    print_last_copies(j, is_dry_run);
     if (changed > 0 && !is_dry_run && vs_json_get_text(j, "began") != NULL)
         printf("to take this back, run the same command with --since %s\n", cli_text(j, "began"));
     if (cli_number(vs_json_get(j, "trash"), "alarm_files") > 0 && !is_dry_run)
-        puts("the trash still holds files; check the result, then run `vstackfs trash release`");
+        puts("the trash still holds probable losses; see `vstackfs status`");
 }
 
 static bool keeps_permissions(const struct vs_json *j)
@@ -166,19 +180,25 @@ static bool keeps_permissions(const struct vs_json *j)
     return false;
 }
 
+static void print_permissions_command(const char *since, const char *mount, const char *inside)
+{
+    char path[CLI_PATH_BYTES + TRASH_PATH_BYTES_MAX + 1], quoted[CLI_QUOTED_BYTES];
+
+    snprintf(path, sizeof(path), "%s/%s", mount, inside);
+    printf("to restore the earlier permissions too, run: vstackfs undo --permissions --since %s ",
+           since);
+    puts(cli_quote(path, quoted));
+}
+
 /* The command has a fixed time, because an age would reach less far back when it is run. */
 static void print_permissions_remedy(const struct vs_json *j, const char *mount,
                                      const struct trash_request *q)
 {
-    char path[CLI_PATH_BYTES + sizeof(q->path)], quoted[CLI_QUOTED_BYTES];
+    char since[48];
 
-    if (!keeps_permissions(j))
-        return;
-    snprintf(path, sizeof(path), "%s/%s", mount, q->path);
-    printf("to restore the earlier permissions too, run: "
-           "vstackfs undo --permissions --since @%lld.%09u ",
-           (long long)q->since_s, q->since_ns);
-    puts(cli_quote(path, quoted));
+    snprintf(since, sizeof(since), "@%lld.%09u", (long long)q->since_s, q->since_ns);
+    if (keeps_permissions(j))
+        print_permissions_command(since, mount, q->path);
 }
 
 static void print_policy(const struct vs_json *j)
@@ -290,6 +310,7 @@ int cli_trash(struct cli_args *a)
                                        : strcmp(a->subcommand, "release") == 0 ? TRASH_RELEASE
                                                                                : TRASH_EMPTY };
 
+    q.only_alarm = a->only_damaged;
     if (a->dry_run && strcmp(a->subcommand, "empty") == 0)
         return preview_empty(a);
     return strcmp(a->subcommand, "policy") == 0 ? run_policy(a) : run(a, a->rest[0], &q);
@@ -313,38 +334,18 @@ int cli_trash_config(struct cli_args *a)
     return run(a, NULL, &q);
 }
 
-/* Make `q` undo the change that an entry of a listing describes. False: its path is invalid. */
-static bool aim_at_entry(struct trash_request *q, const struct vs_json *entry)
+/* The alarm has ended, so each command names one file. */
+static void print_permissions_remedy_of(const struct vs_json *change, const char *mount)
 {
-    const char *hex = vs_json_get_text(entry, "path_hex");
+    const char *hex = vs_json_get_text(change, "path_hex");
+    char path[TRASH_PATH_BYTES_MAX + 1] = "";
 
-    q->since_s = (int64_t)cli_number(entry, "time_s");
-    q->since_ns = (uint32_t)cli_number(entry, "time_ns");
-    memset(q->path, 0, sizeof(q->path));
     if (hex == NULL)
-        return path_append(q, cli_text(entry, "path")) && q->path[0] != '\0';
-    return strlen(hex) / 2 < sizeof(q->path) &&
-           vs_hex_bytes(hex, (uint8_t *)q->path, strlen(hex) / 2) == 0;
-}
-
-static bool is_alarm_since(const struct vs_json *entry, int64_t since_s)
-{
-    return vs_json_get(entry, "alarm") != NULL && (int64_t)cli_number(entry, "time_s") >= since_s;
-}
-
-/* The undo of a file's first damage also takes back its later changes. */
-static bool is_first_damage(const struct vs_json *entries, const struct vs_json *entry,
-                            int64_t since_s)
-{
-    const char *key = vs_json_get(entry, "path_hex") != NULL ? "path_hex" : "path";
-
-    if (!is_alarm_since(entry, since_s))
-        return false;
-    for (const struct vs_json *e = vs_json_first(entries); e != entry; e = vs_json_next(e))
-        if (is_alarm_since(e, since_s) && (cli_number(e, "inode") == cli_number(entry, "inode") ||
-                                           strcmp(cli_text(e, key), cli_text(entry, key)) == 0))
-            return false;
-    return true;
+        snprintf(path, sizeof(path), "%s", cli_text(change, "path"));
+    else if (strlen(hex) / 2 >= sizeof(path) ||
+             vs_hex_bytes(hex, (uint8_t *)path, strlen(hex) / 2) < 0)
+        return;
+    print_permissions_command(cli_text(change, "since"), mount, path);
 }
 
 static bool is_in_library(const char *mount, const char *path)
@@ -355,47 +356,51 @@ static bool is_in_library(const char *mount, const char *path)
     return root >= 0 && fstatat(root, path, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) == 0;
 }
 
-/* Each file returns to just before its own damage, so that the work of the weeks between stays. */
+/* Returns the exit code. */
+static int check_is_known(const char *operand, const char *mount, const struct trash_request *undo)
+{
+    struct trash_request list = { .verb = TRASH_LIST };
+    CLI_AUTO_JSON struct vs_json *listing = NULL;
+
+    memcpy(list.path, undo->path, sizeof(list.path));
+    if (is_in_library(mount, list.path))
+        return 0;
+    if (ask(mount, &list, &listing) != 0)
+        return 1;
+    if (vs_json_count(vs_json_get(listing, "entries")) == 0)
+        return cli_fail("%s: not in the library or in its trash", operand);
+    return 0;
+}
+
 static int undo_damaged(const struct cli_args *a, struct trash_request q)
 {
-    CLI_AUTO_JSON struct vs_json *listing = NULL, *report = vs_json_object(),
-                                 *undos = vs_json_array();
-    struct trash_request list = { .verb = TRASH_LIST };
-    const int64_t since_s = q.since_s;
-    const struct vs_json *entries;
+    CLI_AUTO_JSON struct vs_json *j = NULL, *report = vs_json_object(), *undos = vs_json_array();
     char mount[CLI_PATH_BYTES];
-    int code = 0;
+    unsigned long long files;
+    int code;
 
-    if (!find_place(a, a->rest[0], &list, mount) || ask(mount, &list, &listing) != 0)
-        return 1;
     q.verb = TRASH_UNDO_DAMAGE;
     q.is_dry_run = a->dry_run;
-    entries = vs_json_get(listing, "entries");
-    if (vs_json_count(entries) == 0 && !is_in_library(mount, list.path))
-        return cli_fail("%s: not in the library or in its trash", a->rest[0]);
-    for (const struct vs_json *e = vs_json_first(entries); e != NULL; e = vs_json_next(e)) {
-        struct vs_json *j = NULL;
-
-        if (!is_first_damage(entries, e, since_s))
-            continue;
-        if (!aim_at_entry(&q, e) || ask(mount, &q, &j) != 0) {
-            code = 1;
-            continue;
-        }
-        if (!a->json) {
-            print_change_list(j);
-            print_permissions_remedy(j, mount, &q);
-        }
-        code |= exit_code(j);
-        vs_json_add(undos, j);
+    if (!find_place(a, a->rest[0], &q, mount) || check_is_known(a->rest[0], mount, &q) != 0 ||
+        ask(mount, &q, &j) != 0)
+        return 1;
+    files = cli_number(j, "damaged_files");
+    if (a->json) {
+        code = exit_code(j);
+        if (files > 0)
+            vs_json_add(undos, vs_take(&j));
+        vs_json_set(report, "undos", vs_take(&undos));
+        return cli_print_json(report) | code;
     }
-    if (!a->json) {
-        printf("damaged files: %zu%s\n", vs_json_count(undos),
-               a->dry_run ? "; nothing was changed" : "");
-        return code;
-    }
-    vs_json_set(report, "undos", vs_take(&undos));
-    return cli_print_json(report) | code;
+    print_change_list(j);
+    printf("damaged files: %llu%s\n", files, a->dry_run ? "; nothing was changed" : "");
+    print_last_copies(j, a->dry_run);
+    for (const struct vs_json *c = vs_json_first(vs_json_get(j, "changes")); c != NULL;
+         c = vs_json_next(c))
+        if (vs_json_get(c, "since") != NULL)
+            print_permissions_remedy_of(c, mount);
+    fflush(stdout);
+    return exit_code(j);
 }
 
 int cli_undo(struct cli_args *a)

@@ -178,6 +178,8 @@ static const struct conf_option options[] = {
     { "--dry-run", conf_switch, AT(dry_run), "Report what would be done, and change nothing." },
     { "--damaged", conf_switch, AT(only_damaged),
       "Undo only what has happened to the files that raise an alarm.", .command = "undo" },
+    { "--damaged", conf_switch, AT(only_damaged), "Release only the files that raise an alarm.",
+      .command = "trash release" },
     { "--permissions", conf_switch, AT(permissions),
       "Restore earlier owners, modes and ACLs even if they give more access.", .command = "undo" },
     { "--since TIME", conf_text, AT(since),

@@ -89,7 +89,7 @@ static bool matters(struct selection *s, const struct trash_event *e)
     if (e->is_dir && e->links < 0) /* The way to a file may lead through any directory. */
         return true;
     /* An attribute has no path, and content may have been written through another hard link. */
-    if (verb == TRASH_UNDO)
+    if (verb == TRASH_UNDO && !s->p->undoes_damage)
         return e->seq >= s->p->cut && (e->links == 0 || scope_has_name(&s->scope, e->dir, e->name));
     return (e->kind == TRASH_REMOVED || e->kind == TRASH_REWRITTEN ||
             (e->kind == TRASH_RENAMED && verb == TRASH_RESTORE)) &&
@@ -110,7 +110,7 @@ static int select_records(struct selection *s)
     s->bits = plan_alloc(p, (p->state.next_seq - s->first) / CHAR_BIT + 1);
     s->folder = trash_index_path(p->index, p->q->path, p->path_len);
     r = s->bits == NULL ? -ENOMEM : r;
-    if (r == 0 && p->q->verb == TRASH_UNDO)
+    if (r == 0 && p->q->verb == TRASH_UNDO && !p->undoes_damage)
         r = scope_find(s);
     if (r == 0 && p->q->verb == TRASH_RESTORE &&
         plan_resolve(p, p->q->path, p->path_len, &place, &file) == 0)

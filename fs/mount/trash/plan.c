@@ -86,6 +86,32 @@ void plan_add(struct plan *p, struct action a)
     action_list_add(&p->list, a);
 }
 
+struct action plan_rename(struct plan *p, const struct ns_attr *file,
+                          const struct trash_place *from, const struct trash_place *to)
+{
+    struct trash_record *t = plan_alloc(p, sizeof(*t));
+    struct action a = { .kind = ACTION_MOVE,
+                        .status = -ENOMEM,
+                        .ino = file->ino,
+                        .order = UINT64_MAX - p->list.count,
+                        .record = t,
+                        .from = *from,
+                        .to = *to };
+
+    if (t == NULL)
+        return a;
+    *t = (struct trash_record){ .kind = TRASH_REMOVED,
+                                .ino = file->ino,
+                                .mode = file->mode,
+                                .uid = file->uid,
+                                .gid = file->gid,
+                                .place = *from };
+    a.status = -EACCES;
+    if (plan_may_change(p, from->dir, t) && plan_may_change(p, to->dir, t))
+        a.status = ACTION_DUE;
+    return a;
+}
+
 static int plan_ask(struct plan *p, struct meta_req *q, struct ns_attr *ret)
 {
     int r = p->list.error < 0 ? p->list.error : plan_check(p, meta_call(p->fs->meta, q));

@@ -16,7 +16,7 @@ struct plan_dir {
     struct ns_attr attr;
     /* restore: the directory that takes its files from the path `target_of`; 0: not decided yet */
     uint64_t target;
-    struct trash_place target_of;
+    struct trash_place target_of, target_at; /* `target_at`: where that one is */
     bool is_restored;
     bool has_mtime; /* whether `mtime` is known: that before the first change that is undone */
     struct ns_time mtime;
@@ -33,8 +33,10 @@ struct plan {
     uint64_t oldest_snapshot_seq; /* the snapshots of earlier records have expired */
     struct trash_record *records; /* those that the command needs, ascending by seq */
     size_t record_count, record_cap;
-    uint64_t cut; /* UNDO: seq of the first change from that time on */
-    void *dirs;   /* tsearch(3) tree of struct plan_dir */
+    const struct trash_record **previous; /* see accident_previous(); NULL until it is needed */
+    uint64_t damaged_files;               /* that an undo of damage covers */
+    uint64_t cut;                         /* UNDO: seq of the first change from that time on */
+    void *dirs;                           /* tsearch(3) tree of struct plan_dir */
     struct past_live live;
     struct action_list
         list; /* It also owns the texts of the records. Its error ends the command. */
@@ -52,6 +54,9 @@ int plan_check(struct plan *p, int r);
 /* Return zeroed memory that lives as long as the plan. NULL sets p->list.error. */
 void *plan_alloc(struct plan *p, size_t bytes);
 void plan_add(struct plan *p, struct action a);
+/* Make the action that renames a file of the library. Its status says whether the caller may. */
+struct action plan_rename(struct plan *p, const struct ns_attr *file,
+                          const struct trash_place *from, const struct trash_place *to);
 int plan_getattr(struct plan *p, uint64_t ino, struct ns_attr *ret);
 int plan_lookup(struct plan *p, uint64_t dir, const char *name, size_t len, struct ns_attr *ret);
 /* Find what has this path now. `ret_at` points into `path`. */
@@ -92,11 +97,30 @@ int plan_load(struct plan *p);
 /* Set TRASH_F_RESTORED and TRASH_F_PURGED in the loaded removals for each name of a file. */
 void plan_mark_removed(struct plan *p);
 
+/* ---- fs/mount/trash/accident.c: all records are among those of the plan ---- */
+
+/* Return the record of the same inode before this one, or NULL. */
+const struct trash_record *accident_previous(struct plan *p, const struct trash_record *t);
+/* Whether two changes are so close in time that one accident may have made both. */
+bool accident_has_both(const struct trash_record *a, const struct trash_record *b);
+/* Return the first change of the file that belongs to this deletion or overwrite. */
+const struct trash_record *accident_begin(struct plan *p, const struct trash_record *loss);
+/* Return the place with the name that the owner of the file knew. */
+const struct trash_place *accident_own_place(struct plan *p, const struct trash_record *loss);
+
 /* ---- the commands ---- */
 
 void plan_restore(struct plan *p); /* fs/mount/trash/restore.c */
 /* -ENOENT: nothing has had the path since that time: fs/mount/trash/undo.c. */
 int plan_undo(struct plan *p);
+/* Only add the actions that take back these changes, wherever they were made. */
+void plan_undo_records(struct plan *p, const struct trash_record *records, size_t count);
+/* Set `last_copy_bytes` in the actions of an undo. Call it before plan_apply(). */
+void plan_mark_last_copies(struct plan *p);
+void plan_undo_damage(struct plan *p); /* fs/mount/trash/damage.c */
+/* Before plan_apply(): the content that came with the damage or after it is to raise no alarm,
+ * whose remedy would bring it back. */
+void plan_expect_damage(struct plan *p);
 /* Whether the log has lost changes from the time of an undo on. */
 bool plan_lacks_history(const struct plan *p);
 /* Add a failed action for each file whose content at the time of an undo was not kept. Call it

@@ -20,12 +20,15 @@ enum trash_verb {
     TRASH_DISCARD = 8,      /* delete a name whose file was exported, past the trash */
     TRASH_CLOCK = 9,        /* the present time is right, although the log has later ones */
     TRASH_EXPECT = 10,      /* a mirror is about to delete this file, as its source has */
-    TRASH_UNDO_DAMAGE = 11, /* UNDO in every respect, but what it takes away raises no alarm */
+    TRASH_UNDO_DAMAGE = 11, /* like UNDO, but only for the files of the alarm */
 };
 
 struct trash_request {
-    uint16_t verb;       /* enum trash_verb */
-    uint16_t may_widen;  /* UNDO: restore owners, modes and ACLs even if they give more access */
+    uint16_t verb; /* enum trash_verb */
+    union {
+        uint16_t may_widen; /* UNDO: restore owners, modes and ACLs even if they give more access */
+        uint16_t only_alarm; /* RELEASE: leave the files that are held without an alarm */
+    };
     uint32_t is_dry_run; /* RESTORE, UNDO */
     union {
         int64_t since_s;   /* UNDO */

@@ -139,12 +139,34 @@ static const char *action_error(const struct action *a)
     }
 }
 
+/* Whether the action restores something at another path than the trash lists. */
+static bool has_new_path(const struct plan *p, const struct action *a)
+{
+    const struct trash_place *was = &a->record->place;
+
+    if (a->kind != ACTION_LINK && a->kind != ACTION_EXTRACT && !a->is_copy)
+        return false;
+    /* A version may have been written under a name that the caller may not know. */
+    if (was->path_len == 0 || !plan_covers(p, was))
+        return false;
+    return was->path_len != a->to.path_len || memcmp(was->path, a->to.path, was->path_len) != 0;
+}
+
+/* As `undo --since` takes it. */
+static void set_time(struct vs_json *j, const char *key, struct ns_time time)
+{
+    char text[48];
+
+    snprintf(text, sizeof(text), "@%lld.%09u", (long long)time.s, time.ns);
+    vs_json_set_text(j, key, text);
+}
+
 static void actions_json(const struct plan *p, struct vs_json *response)
 {
     static const char *const words[] = { "restore", "remove", "rename", "restore",
                                          "restore", "revert", "xattr",  "attributes" };
     struct vs_json *list = vs_json_array();
-    uint64_t changed = 0, failed = 0;
+    uint64_t changed = 0, failed = 0, last_copies = 0, last_copy_bytes = 0;
 
     for (size_t n = 0; n < p->list.count; n++) {
         const struct action *a = &p->list.v[n];
@@ -157,12 +179,21 @@ static void actions_json(const struct plan *p, struct vs_json *response)
         path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
         if (a->kind == ACTION_MOVE && !a->is_copy)
             path_json(j, "from", &a->from);
+        if (p->q->verb == TRASH_RESTORE && has_new_path(p, a))
+            path_json(j, "was", &a->record->place);
         if (a->status < 0)
             vs_json_set_text(j, "error", action_error(a));
         if (a->is_numbered || a->status == -EEXIST)
             vs_json_set_bool(j, "name_taken", true);
         if (a->status == -EKEYREJECTED)
             vs_json_set_bool(j, "would_widen", true);
+        if (a->status == -EKEYREJECTED && p->undoes_damage)
+            set_time(j, "since", a->record->time);
+        if (a->status >= 0 && a->last_copy_bytes > 0) {
+            vs_json_set_bool(j, "last_copy", true);
+            last_copies++;
+            last_copy_bytes += a->last_copy_bytes;
+        }
         failed += a->status < 0;
         changed += a->status >= 0;
         vs_json_add(list, j);
@@ -170,10 +201,15 @@ static void actions_json(const struct plan *p, struct vs_json *response)
     vs_json_set(response, "changes", list);
     vs_json_set_u64(response, "changed", changed);
     vs_json_set_u64(response, "failed", failed);
+    if (last_copies > 0) {
+        vs_json_set_u64(response, "last_copies", last_copies);
+        vs_json_set_u64(response, "last_copy_bytes", last_copy_bytes);
+    }
     vs_json_set_bool(response, "dry_run", p->q->is_dry_run != 0);
     if (!p->q->is_dry_run && changed > 0)
-        vs_info("trash: user %u restored /%s: %llu changes, %llu failed", p->who->uid, p->q->path,
-                (unsigned long long)changed, (unsigned long long)failed);
+        vs_info("trash: user %u restored /%s: %llu changes, %llu failed, %llu last copies trashed",
+                p->who->uid, p->q->path, (unsigned long long)changed, (unsigned long long)failed,
+                (unsigned long long)last_copies);
 }
 
 static int run_restore(struct plan *p, struct vs_json *response, char *why)
@@ -189,18 +225,6 @@ static int run_restore(struct plan *p, struct vs_json *response, char *why)
     plan_remove_unused_copies(p);
     actions_json(p, response);
     return 0;
-}
-
-/* Otherwise the damaged content could raise the next alarm, whose remedy would bring it back. */
-static void expect_planned_losses(struct plan *p)
-{
-    for (const struct action *a = p->list.v; a != NULL && a < p->list.v + p->list.count; a++) {
-        const bool takes_content = a->kind == ACTION_REVERT || a->kind == ACTION_UNLINK;
-        struct ns_entry e = trash_op_expect(a->ino);
-
-        if (takes_content && a->status == ACTION_DUE)
-            (void)vsfs_change(p->fs, &e, NULL);
-    }
 }
 
 /* PATH and TIME name one version in `trash ls`. A held one outlives the records around it, and does
@@ -229,11 +253,24 @@ static void report_hidden_changes(struct plan *p)
                                      .to = { .path = path, .path_len = strlen(path) } });
 }
 
+static void run_undo_damage(struct plan *p, struct vs_json *response)
+{
+    plan_undo_damage(p);
+    plan_mark_last_copies(p);
+    if (!p->q->is_dry_run && p->list.error == 0)
+        plan_expect_damage(p);
+    plan_copy_shared(p);
+    plan_apply(p);
+    plan_remove_unused_copies(p);
+    report_hidden_changes(p);
+    actions_json(p, response);
+    vs_json_set_u64(response, "damaged_files", p->damaged_files);
+}
+
 static int run_undo(struct plan *p, struct vs_json *response, char *why)
 {
     const struct ns_time now = vsfs_now(p->fs);
     struct trash_clock clock;
-    char began[48];
 
     if (p->state.days == 0)
         return vs_explain(-EOPNOTSUPP, why,
@@ -244,19 +281,21 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
         return vs_explain(-ERANGE, why,
                           "the clock is behind the last recorded change, so this time may cover "
                           "older changes than you mean; see `vstackfs status`, or use --force");
+    set_time(response, "began", now);
+    if (p->undoes_damage) {
+        run_undo_damage(p, response);
+        return 0;
+    }
     if (plan_undo(p) < 0)
         return vs_explain(-ENOENT, why,
                           "%.600s: there is no such file or directory, and there was none since "
                           "that time",
                           p->q->path);
-    if (p->undoes_damage && !p->q->is_dry_run)
-        expect_planned_losses(p);
+    plan_mark_last_copies(p);
     plan_apply(p);
     plan_report_unkept(p);
     report_hidden_changes(p);
     actions_json(p, response);
-    snprintf(began, sizeof(began), "@%lld.%09u", (long long)now.s, now.ns);
-    vs_json_set_text(response, "began", began);
     if (plan_lacks_history(p) && !reverts_named_version(p))
         vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
     return 0;
@@ -281,26 +320,46 @@ static int change_all(struct vsfs *fs, struct ns_entry e)
     return r;
 }
 
+static bool is_to_release(struct plan *p, const struct trash_record *t)
+{
+    return plan_covers(p, &t->place) &&
+           (!p->q->only_alarm || trash_alarms_concern(p->fs->trash_alarms, t->seq));
+}
+
 static int run_release(struct plan *p, struct vs_json *response, char *why)
 {
     bool ends_mass_hold = p->state.hold_from != 0;
+    const bool holds_whole_library = ends_mass_hold && p->state.hold_from < TRASH_FROM_POLICY;
+    bool *is_chosen = plan_alloc(p, p->record_count + 1);
+    struct trash_alarm alarm;
     uint64_t released = 0;
-    int r = 0;
+    int r = is_chosen != NULL ? 0 : -ENOMEM;
 
-    if (p->state.hold_from != 0 && p->state.hold_from < TRASH_FROM_POLICY && p->path_len > 0)
+    if (holds_whole_library && p->path_len > 0)
         return vs_explain(-EINVAL, why,
                           "this hold covers the whole library; run `vstackfs trash release` "
                           "without a path");
+    if (r == 0 && p->q->only_alarm)
+        r = trash_alarms_get(p->fs->trash_alarms, TRASH_ALARMS_FRESH, &alarm);
+    if (r < 0)
+        return r;
+    /* Choose first: the alarm changes with each release. */
+    for (size_t n = 0; n < p->record_count; n++) {
+        const struct trash_record *t = &p->records[n];
+
+        is_chosen[n] = is_to_release(p, t);
+        if (holds_whole_library && trash_hold_of(&p->state, t) == TRASH_HOLD_MASS)
+            is_chosen[n] = true; /* Such a hold ends only as a whole. */
+        if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !is_chosen[n])
+            ends_mass_hold = false; /* Another mass change stays held. */
+    }
     if (p->path_len > 0) /* If this fails, equal files elsewhere need a release of their own. */
         (void)trash_alarms_note_release(p->fs->trash_alarms, p->q->path);
-    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++)
-        if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !plan_covers(p, &t->place))
-            ends_mass_hold = false; /* Another mass change stays held. */
     for (size_t n = 0; r == 0 && n < p->record_count; n++) {
         const struct trash_record *t = &p->records[n];
         const uint8_t hold = trash_hold_of(&p->state, t);
 
-        if (hold == TRASH_HOLD_NONE || !plan_covers(p, &t->place))
+        if (hold == TRASH_HOLD_NONE || !is_chosen[n])
             continue;
         released++;
         if (hold != TRASH_HOLD_MASS || !ends_mass_hold)

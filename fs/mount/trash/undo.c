@@ -142,7 +142,7 @@ bool plan_lacks_history(const struct plan *p)
     return p->state.complete_since.s != 0 && ns_time_before(since, p->state.complete_since);
 }
 
-int plan_undo(struct plan *p)
+static int run_planner(struct plan *p, const struct undo_request *q)
 {
     struct present present = { .live = { .tree = { live_getattr, live_lookup },
                                          .each_name = each_name,
@@ -151,6 +151,21 @@ int plan_undo(struct plan *p)
                                          .may_list = may_list,
                                          .permit = permit },
                                .p = p };
+
+    return undo_plan(q, &present.live, &p->list);
+}
+
+void plan_undo_records(struct plan *p, const struct trash_record *records, size_t count)
+{
+    const struct undo_request q = {
+        .records = records, .record_count = count, .path = "", .may_widen = p->q->may_widen != 0
+    };
+
+    (void)run_planner(p, &q); /* The whole library has always existed. */
+}
+
+int plan_undo(struct plan *p)
+{
     struct undo_request q = { .records = p->records,
                               .record_count = p->record_count,
                               .path = p->q->path,
@@ -162,7 +177,7 @@ int plan_undo(struct plan *p)
 
     for (; q.record_count > 0 && q.records->seq < p->cut; q.records++)
         q.record_count--;
-    r = undo_plan(&q, &present.live, &p->list);
+    r = run_planner(p, &q);
     for (size_t n = 0; n < q.record_count; n++) {
         if (q.records[n].kind <= TRASH_RENAMED)
             plan_note_dir_time(p, &q.records[n].place);
@@ -171,4 +186,27 @@ int plan_undo(struct plan *p)
     plan_skip_busy(p);
     plan_add_dir_times(p);
     return r;
+}
+
+/* The library is not searched for the same bytes: what has not been examined is a last copy. */
+void plan_mark_last_copies(struct plan *p)
+{
+    uint64_t unlinked_ino = 0;
+    uint32_t unlinked_names = 0;
+
+    for (size_t n = 0; n < p->list.count; n++) {
+        struct action *a = &p->list.v[n];
+        const bool takes_content = a->kind == ACTION_UNLINK || a->kind == ACTION_REVERT;
+        struct ns_attr file;
+
+        if (!takes_content || a->status != ACTION_DUE || !S_ISREG(a->record->mode) ||
+            plan_getattr(p, a->ino, &file) < 0)
+            continue;
+        if (a->kind == ACTION_UNLINK) { /* The planner lists the names of a file together. */
+            unlinked_names = a->ino == unlinked_ino ? unlinked_names + 1 : 1;
+            unlinked_ino = a->ino;
+        }
+        if (a->kind == ACTION_REVERT || unlinked_names == file.nlink)
+            a->last_copy_bytes = file.size;
+    }
 }

@@ -1,7 +1,7 @@
 // Restores from the trash. If a name is taken, it first asks whether to replace that file or to keep both.
 // A file that the library has judged damaged gets a numbered name without a question.
 import { messageOf, post, showForm } from "./forms.js";
-import { encodePath, readable } from "./path.js";
+import { encodePath, folderOf, readable } from "./path.js";
 import { count, make } from "./text.js";
 import { exactPath } from "./versions.js";
 
@@ -44,28 +44,33 @@ async function askAboutConflicts(paths) {
 }
 
 /** Give a file that was restored under a numbered name its own, if the user has chosen that.
- * @param {string} path
+ * @param {string} path at its deletion; its folder may have moved since
  * @param {string} numbered
  * @param {Set<string>} toReplace
  * @param {Outcome} outcome */
 async function settleName(path, numbered, toReplace, outcome) {
-  const hasReplaced = toReplace.delete(path) && await post(`/api/move?path=${encodePath(numbered)}&to=${encodePath(path)}&replace=1`).then(() => true, () => false);
-  if (hasReplaced) outcome.replaced.push(path);
+  const own = [folderOf(numbered), path.slice(path.lastIndexOf("/") + 1)].filter(Boolean).join("/");
+  const hasReplaced = toReplace.delete(path) && await post(`/api/move?path=${encodePath(numbered)}&to=${encodePath(own)}&replace=1`).then(() => true, () => false);
+  if (hasReplaced) outcome.replaced.push(own);
   else outcome.renamed.push(numbered);
 }
 
 /** The server skips a taken name in a folder, and numbers it when the file itself is asked for.
  * @param {Target} target
  * @param {Set<string>} toReplace
- * @param {Outcome} outcome */
+ * @param {Outcome} outcome
+ * @returns {Promise<string>} the path of the target now */
 async function restoreOne(target, toReplace, outcome) {
-  for (const change of await request(target)) {
+  const changes = await request(target);
+  for (const change of changes) {
     const path = exactPath(change);
     if (change.name_taken && !change.error) await settleName(target.path, path, toReplace, outcome);
     else if (change.name_taken && path.startsWith(`${target.path}/`)) await restoreOne({ ...target, path }, toReplace, outcome);
     else if (change.error) outcome.failed.push(change);
     else if (change.action === "rename") outcome.damaged.push(path);
   }
+  const moved = changes.find((change) => change.was === target.path && !change.name_taken);
+  return moved ? exactPath(moved) : target.path;
 }
 
 /** @param {Outcome} outcome */
@@ -92,8 +97,8 @@ export async function restore(targets) {
   const outcome = { restored: [], replaced: [], renamed: [], damaged: [], failed: [] };
   for (const target of targets) {
     const failures = outcome.failed.length;
-    await restoreOne(target, toReplace, outcome);
-    if (outcome.failed.length === failures) outcome.restored.push(target.path);
+    const path = await restoreOne(target, toReplace, outcome);
+    if (outcome.failed.length === failures) outcome.restored.push(path);
   }
   return describe(outcome);
 }

@@ -8,7 +8,7 @@ import { viewPhotos } from "./viewer.js";
 
 /** @typedef {{id?: number, path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
  *   snapshot?: string}} Item */
-/** @typedef {{path: string, path_hex?: string, action: string, error?: string, name_taken?: boolean}} Change */
+/** @typedef {{path: string, path_hex?: string, action: string, was?: string, error?: string, name_taken?: boolean, last_copy?: boolean}} Change */
 
 const PREVIEW_ROWS = 100;
 const TIMES_MAX = 50;
@@ -52,6 +52,14 @@ function timesOf(items, isFile) {
     isFile ? bytes(first.size) : `${count(rest.length + 1, "item")} deleted or overwritten`})`, String(first.time_s)));
 }
 
+/** A sentence about the content that these changes take from the library, or "".
+ * @param {Change[]} changes
+ * @param {string} verb */
+function lastCopiesText(changes, verb) {
+  const files = changes.filter((change) => change.last_copy).length;
+  return files ? ` The newer content of ${count(files, "file")} ${verb} to the trash, where it expires. It may be the last copy.` : "";
+}
+
 /** @param {string} path
  * @param {boolean} isFile */
 export async function showVersions(path, isFile) {
@@ -78,7 +86,7 @@ export async function showVersions(path, isFile) {
     const { changes, history_begins_s: begins, error } = await post(`${mine}&dry_run=1`).catch((failure) => ({ changes: [], error: messageOf(failure) }));
     if (mine !== url()) return;
     previewed = error ? "" : mine;
-    summary.textContent = error ?? `${changes.length ? `This makes ${count(changes.length, "change")}.` : "Nothing has changed since then."}${
+    summary.textContent = error ?? `${changes.length ? `This makes ${count(changes.length, "change")}.` : "Nothing has changed since then."}${lastCopiesText(changes, "goes")}${
       begins ? ` Changes before ${moment(begins)} are not recorded.` : ""}`;
     list.append(...changes.slice(0, PREVIEW_ROWS).map((change) => make("li", { className: change.error ? "error" : "", textContent:
       `${VERBS[change.action] ?? "Revert the attributes of"} ${readable(exactPath(change))}${change.error ? `: ${change.error}` : ""}` })));
@@ -91,8 +99,8 @@ export async function showVersions(path, isFile) {
     content: [make("label", {}, "Go back to", time), open, summary, list, "What is replaced moves to the trash, so this can be undone too."],
     async submit() {
       if (previewed !== url()) throw new Error("Wait for the preview.");
-      const { changed, failed } = await post(url());
-      announce(`Made ${count(changed, "change")}.${failed ? ` ${count(failed, "change")} could not be made.` : ""}`);
+      const { changes, changed, failed } = await post(url());
+      announce(`Made ${count(changed, "change")}.${failed ? ` ${count(failed, "change")} could not be made.` : ""}${lastCopiesText(changes, "went")}`);
       dispatchEvent(new Event("library-changed"));
     } });
 }

@@ -108,7 +108,7 @@ trash restore "$MNT/tree"
 rm "tree/sub/film (2).ts"
 acls tree | diff "$WORK/tree.acls" -
 rm tree/sub/film.ts
-mv tree/sub moved
+mv tree/sub .moved # A file does not follow its directory to a hidden name.
 trash restore "$MNT/tree/sub/film.ts"
 acls tree | diff "$WORK/tree.acls" -
 

@@ -88,7 +88,7 @@ make_bytes "$private/SECRET-held.bin" 1000
 touch -d '30 days ago' "$private/SECRET-held.bin"
 rm "$private/SECRET-held.bin"
 await "$PATIENCE_S" has_problem trash_hold
-only_the_team_sees status "trash release $private"
+only_the_team_sees status "trash release --damaged $private"
 equal "the commands for another user" "$(reads as_nobody status | jq -c '[.problems[].remedies[].command] | unique')" "[\"vstackfs status $MNT\"]"
 await "$PATIENCE_S" alerts_have 'The trash holds'
 
@@ -108,5 +108,5 @@ refute finds -E 'SECRET|clients|public' "$WORK/alerts"
 
 echo "== alerts with names"
 vs_remount "${options[@]}" --alert-file-names
-await "$PATIENCE_S" alerts_have "trash release $private"
+await "$PATIENCE_S" alerts_have "trash release --damaged $private"
 await "$PATIENCE_S" alerts_have SECRET-lost

@@ -115,7 +115,7 @@ echo newer >"$MNT/archive/newer"
 await "$PATIENCE_S" status_is '.advice | contains("--damaged")' true
 with_clock vs undo --since 40d --damaged "$MNT/other" | finds 'damaged files: 0'
 for _ in 1 2; do with_clock vs undo --since 40d --damaged "$MNT/archive"; done
-equal "the archive" "$(files_in "$MNT/archive")" "a=second b.locked=$MNT/archive/b newer=newer"
+equal "the archive" "$(files_in "$MNT/archive")" "a=second b=$MNT/archive/b newer=newer"
 trash release >/dev/null
 trash empty >/dev/null
 

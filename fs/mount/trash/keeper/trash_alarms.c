@@ -128,6 +128,14 @@ bool trash_alarms_include(struct trash_alarms *a, uint64_t seq)
     return f != NULL && f->held.is_alarm;
 }
 
+bool trash_alarms_concern(struct trash_alarms *a, uint64_t seq)
+{
+    VS_LOCK_SCOPE(&a->lock);
+    const struct held_file *f = held_files_find(&a->files, seq);
+
+    return f != NULL && (f->held.is_alarm || f->held.is_superseded);
+}
+
 /* ---- consent ---- */
 
 static int change(struct held_files *l, struct ns_entry e)
@@ -142,6 +150,14 @@ static int mark_expected(struct held_files *l, struct held_file *f)
     if (r == 0)
         f->held.fate = TRASH_FATE_EXPECTED;
     return r;
+}
+
+int trash_alarms_expect(struct trash_alarms *a, uint64_t seq)
+{
+    VS_LOCK_SCOPE(&a->lock);
+    struct held_file *f = held_files_find(&a->files, seq);
+
+    return f != NULL ? mark_expected(&a->files, f) : -ENOENT;
 }
 
 static bool is_lost_below(const struct trash_held *h, const char *folder)

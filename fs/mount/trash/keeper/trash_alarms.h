@@ -22,7 +22,11 @@ void trash_alarms_free(struct trash_alarms *a);
 int trash_alarms_get(struct trash_alarms *a, enum trash_alarms_age age, struct trash_alarm *ret);
 /* Whether the last result has this record among its files. */
 bool trash_alarms_include(struct trash_alarms *a, uint64_t seq);
+/* The same, or it is an older copy of one of them, which would raise the next alarm. */
+bool trash_alarms_concern(struct trash_alarms *a, uint64_t seq);
 
+/* The content of this record stays held, but raises no alarm any more. */
+int trash_alarms_expect(struct trash_alarms *a, uint64_t seq);
 /* The owner is about to release the files below `folder`. That is also consent to the loss of the
  * same bytes elsewhere, which stay held. */
 int trash_alarms_note_release(struct trash_alarms *a, const char *folder);

@@ -37,6 +37,7 @@ struct action {
     struct trash_place from, to;       /* `to.path` is reported, or for UNLINK `from.path` */
     struct ns_time mtime;              /* EXTRACT, REVERT, ATTR, DIR_TIME */
     uint32_t set;                      /* ATTR: enum ns_set */
+    uint64_t last_copy_bytes;          /* UNLINK, REVERT: of content that leaves the library */
     bool is_final;                     /* UNLINK: the trash does not keep the file */
     bool is_numbered; /* LINK, EXTRACT: its own name is taken, so `to` is a numbered one */
     bool is_copy;     /* MOVE: it was an EXTRACT, and moves a copy of the version to its name */

@@ -266,10 +266,11 @@ static void a_hold_names_its_folder_in_each_remedy(void **state)
     x->f.trash_held_in = "tv/Tom's show";
     x->f.trash_held_since_s = 1800000000;
     check(x, "degraded", "trash_hold", "holds 2 files (/mnt/videos/tv/Tom's show)");
-    check(x, "degraded", "trash_hold", "undo --dry-run --since @1800000000 '/mnt/videos/tv/Tom'");
+    check(x, "degraded", "trash_hold",
+          "undo --dry-run --since @1800000000 --damaged '/mnt/videos/tv/Tom'");
     check(x, "degraded", "trash_hold", "trash policy '/mnt/videos/tv/Tom'\\''s show' no-hold`");
     x->f.trash_held_in = "";
-    check(x, "degraded", "trash_hold", "run: `vstackfs trash release`");
+    check(x, "degraded", "trash_hold", "run: `vstackfs trash release --damaged`");
 }
 
 static void what_cannot_be_read_comes_first(void **state)
@@ -383,7 +384,8 @@ static void a_name_can_neither_forge_a_line_nor_change_a_command(void **state)
     x->f.trash_held_in = "a'\n! b\xff";
     verdict_make(&x->f, x->report, &v);
     assert_null(strstr(v.blocks, "\n!"));
-    assert_non_null(strstr(v.blocks, "vstackfs trash release $'/mnt/a\\x27\\x0a\\x21 b\\xff'\n"));
+    assert_non_null(
+        strstr(v.blocks, "vstackfs trash release --damaged $'/mnt/a\\x27\\x0a\\x21 b\\xff'\n"));
     x->f.trash_held_in = memset(folder, 'x', sizeof(folder) / 2);
     verdict_make(&x->f, x->report, &v);
     assert_string_equal(v.advice, "The trash holds 1 file"); /* and no command that was cut */

@@ -1,4 +1,4 @@
-/* Restore: content comes back by each path that it had, and at that path. */
+/* Restore: content comes back by each path that it had, and into its own directory. */
 #include "tests/support/trash_rig.h"
 
 static unsigned listed(struct names_rig *r, const char *path)
@@ -62,21 +62,88 @@ static void a_deleted_file_is_restored_by_an_earlier_name(void **state)
     assert_int_equal(listed(r, ""), 0);
 }
 
-static void a_file_does_not_follow_its_directory_out_of_the_path(void **state)
+static void delete_from_show(struct names_rig *r)
 {
-    struct names_rig *r = trig_start(state);
-
     names_rig_mkdir(r, AT(r, "show"));
     names_rig_mkdir(r, AT(r, "show/1"));
     names_rig_put(r, AT(r, "show/1/a"), "first");
     names_rig_put(r, AT(r, "show/1/b"), "second");
     trig_remove(r, "show/1/a");
     trig_remove(r, "show/1/b");
+}
+
+static void a_file_returns_into_its_directory_after_that_has_moved(void **state)
+{
+    struct names_rig *r = trig_start(state);
+    struct vs_json *j;
+
+    delete_from_show(r);
+    names_rig_mkdir(r, AT(r, "tv"));
+    trig_move(r, "show", "tv/other");
+    names_rig_mkdir(r, AT(r, "show"));
+    j = trig_run(r, (struct trash_request){ .verb = TRASH_RESTORE }, "show/1/a");
+    assert_string_equal(vs_json_get_text(vs_json_first(vs_json_get(j, "changes")), "path"),
+                        "tv/other/1/a");
+    vs_json_free(j);
+    trig_restore(r, "show");
+    names_rig_check(r, AT(r, "tv/other/1/a"), "first");
+    names_rig_check(r, AT(r, "tv/other/1/b"), "second");
+    assert_false(trig_exists(r, "show/1"));
+    assert_int_equal(listed(r, ""), 0);
+}
+
+static void a_deleted_directory_returns_into_its_renamed_parent(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    delete_from_show(r);
+    assert_int_equal(names_rmdir(r->fs, AT(r, "show/1"), 1), 0);
     trig_move(r, "show", "other");
+    trig_restore(r, "show/1/b");
+    names_rig_check(r, AT(r, "other/1/b"), "second");
+    assert_false(trig_exists(r, "show"));
+}
+
+static void a_file_does_not_follow_its_directory_into_a_hidden_one(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    delete_from_show(r);
+    names_rig_mkdir(r, AT(r, ".Trash-1000"));
+    trig_move(r, "show", ".Trash-1000/show");
     trig_restore(r, "show");
     names_rig_check(r, AT(r, "show/1/a"), "first");
     names_rig_check(r, AT(r, "show/1/b"), "second");
-    assert_false(trig_exists(r, "other/1/a"));
+    assert_false(trig_exists(r, ".Trash-1000/show/1/a"));
+}
+
+static void a_file_gets_the_name_that_its_owner_knew(void **state)
+{
+    static const char *const renames[][3] = {
+        /* the first name, the last one, and the restored one */
+        { "d/a.mkv", "d/a.mkv.locked", "d/a.mkv" },      { "d/b.jpg", "d/8f3a.enc", "d/b.jpg" },
+        { "d/c.pdf", "d/c.pdf.lock", "d/c.pdf" },        { "d/d", "d/d~", "d/d" },
+        { "d/e.mkv", "d/party.mkv", "d/party.mkv" },     { "d/f.download", "d/f.mkv", "d/f.mkv" },
+        { "d/taken.mkv", "d/taken.old", "d/taken.old" },
+    };
+    struct names_rig *r = trig_start(state);
+
+    names_rig_mkdir(r, AT(r, "d"));
+    for (size_t n = 0; n < sizeof(renames) / sizeof(renames[0]); n++) {
+        names_rig_put(r, AT(r, renames[n][0]), renames[n][0]);
+        trig_move(r, renames[n][0], renames[n][1]);
+        trig_remove(r, renames[n][1]);
+    }
+    names_rig_put(r, AT(r, "d/taken.mkv"), "newer");
+    trig_restore(r, "d");
+    for (size_t n = 0; n < sizeof(renames) / sizeof(renames[0]); n++)
+        names_rig_check(r, AT(r, renames[n][2]), renames[n][0]);
+    assert_int_equal(listed(r, ""), 0);
+
+    trig_move(r, "d/a.mkv", "d/a.bak");
+    trig_remove(r, "d/a.bak");
+    trig_restore(r, "d/a.bak");
+    names_rig_check(r, AT(r, "d/a.bak"), "d/a.mkv");
 }
 
 int main(void)
@@ -85,7 +152,10 @@ int main(void)
         NAMES_TEST(each_hard_link_is_listed_and_restored_in_any_order),
         NAMES_TEST(a_version_is_restored_by_a_link_that_its_writer_has_not_used),
         NAMES_TEST(a_deleted_file_is_restored_by_an_earlier_name),
-        NAMES_TEST(a_file_does_not_follow_its_directory_out_of_the_path),
+        NAMES_TEST(a_file_returns_into_its_directory_after_that_has_moved),
+        NAMES_TEST(a_deleted_directory_returns_into_its_renamed_parent),
+        NAMES_TEST(a_file_does_not_follow_its_directory_into_a_hidden_one),
+        NAMES_TEST(a_file_gets_the_name_that_its_owner_knew),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,104 @@
+#!/usr/bin/env bash
+# The remedies for an alarm touch only its files, and an undo reports the last copies that it removes.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
+
+old_files() { # PATH...
+    local path
+    for path; do mkdir -p "$(dirname "$path")" && echo "old $path" >"$path"; done
+    touch -d '1 month ago' "$@"
+}
+# contents DIR: "PATH=CONTENT" for each file, on one line.
+contents() {
+    (cd "$1" && find . -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 grep -H '' | tr : = | paste -sd '|')
+}
+undo_as_advised() {
+    local command
+    await "$PATIENCE_S" status_is .cause trash_hold
+    command=$(remedy_of trash_hold undo)
+    PATH=$(dirname "$VSTACKFS"):$PATH with_clock bash -c "${command/ --dry-run/}" | tee "$WORK/undone"
+    trash_is '.trash.alarm_files // 0' 0 || fail "the alarm has not ended: $(trash ls)"
+}
+hours_pass() {
+    set_clock $((hours += $1)) $((running += $1))
+}
+
+set_clock 0
+mount_with_clock
+cd "$MNT"
+
+echo "== one damaged video, and newer work beside it"
+sample=$(make_video mkv small)
+old_files family/{edited,deleted}.txt
+cp "$sample" family/old.mkv && touch -d '1 month ago' family/old.mkv && described
+mv family/old.mkv family/old.mkv.locked
+echo noise >family/old.mkv.locked
+mkdir family/birthday && echo clip >family/birthday/1.mp4
+echo edit >family/edited.txt
+rm family/deleted.txt
+undo_as_advised
+same "$sample" family/old.mkv
+equal "its time" "$(find family/old.mkv -mtime +20)" family/old.mkv
+rm family/old.mkv
+equal "the other files" "$(contents family)" 'birthday/1.mp4=clip|edited.txt=edit'
+
+echo "== a deleted folder returns whole, and the clips of a later card keep its names"
+hours_pass 3
+old_files cards/day/C{01..22}.MP4 downloads/seed
+mkdir cards/day/empty
+ln downloads/seed cards/day
+rm -r cards/day
+hours_pass 3
+mkdir cards/day && echo new >cards/day/C01.MP4
+mv cards shoots
+undo_as_advised
+finds 'damaged files: 22' <"$WORK/undone"
+equal "the new clip" "$(cat shoots/day/C01.MP4)" new
+equal "the old one" "$(cat 'shoots/day/C01 (2).MP4')" 'old cards/day/C01.MP4'
+equal "names" "$(find shoots/day -mindepth 1 | wc -l)" 25
+[ -d shoots/day/empty ] && [ shoots/day/seed -ef downloads/seed ] || fail "the folder is incomplete"
+absent cards
+
+echo "== a file that took the name in the accident stays too, and a repetition changes nothing"
+hours_pass 3
+old_files archive/{replaced,twice}
+trash policy archive hold >/dev/null
+echo other >archive/other && mv archive/other archive/replaced
+echo second >archive/twice
+hours_pass 2
+echo third >archive/twice
+trash_is .trash.alarm_files 3
+undo_as_advised
+finds 'newer content of 1 file (6 B) went to the trash' <"$WORK/undone"
+with_clock vs undo --since 1d --damaged archive | finds 'damaged files: 0'
+equal "the archive" "$(contents archive)" 'replaced=old archive/replaced|replaced (2)=other|twice=old archive/twice'
+
+echo "== the release leaves the files that are held without an alarm"
+held=$(vs_status .trash.held_files)
+[ "$held" -gt 0 ] || fail "nothing is held silently"
+rm archive/replaced
+cured_at_once trash_hold 'trash release'
+equal "held files" "$(vs_status .trash.held_files)" "$held"
+trash release >/dev/null
+
+echo "== a held version returns although its damaged file has left the trash"
+hours_pass 3
+cp "$sample" gone.mkv && touch -d '1 month ago' gone.mkv && described
+echo noise >gone.mkv
+await "$PATIENCE_S" trash_is .trash.alarm_files 1
+rm gone.mkv
+trash empty >/dev/null
+undo_as_advised
+same "$sample" gone.mkv
+
+echo "== an undo counts what leaves the library, and not a link or an empty file"
+since=$(with_clock vs undo --since 0s --json family | jq -r .began)
+echo twelve bytes >family/new.mp4
+ln family/new.mp4 family/link.mp4
+ln downloads/seed family/seed
+: >family/empty && sync family/empty
+echo again >family/edited.txt
+with_clock vs undo --since "$since" --dry-run family | finds 'newer content of 2 files (19 B) would go to the trash for up to 7 days'
+equal "last copies" "$(with_clock vs undo --since "$since" --json family |
+    jq -c '[.last_copies, .last_copy_bytes, (.changes | map(select(.last_copy).action) | sort)]')" '[2,19,["remove","revert"]]'
+cd /
