@@ -143,6 +143,7 @@ uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *poo
 {
     const uint64_t now = cli_number(vs_json_get(l->status, "space"), "room_bytes");
     const uint64_t trash = cli_number(vs_json_get(l->status, "trash"), "bytes");
+    const uint64_t archived = cli_number(vs_json_get(l->status, "space"), "archive_trash_bytes");
     struct statfs_store stores[NODES_MAX];
     bool is_in_place = false, frees_full_node = false;
     struct vs_form form;
@@ -173,7 +174,7 @@ uint64_t copy_library_capacity(const struct copy_library *l, const uint64_t *poo
     /* A full node narrows the scheme of new files only until the move has freed space on it. */
     unnarrowed = frees_full_node ? unnarrowed_room(l, stores, used) : 0;
     later = statfs_room(stores, used, &form.red);
-    later = (unnarrowed > later ? unnarrowed : later) + trash;
+    later = (unnarrowed > later ? unnarrowed : later) + (trash > archived ? trash - archived : 0);
     return later > now ? later : now;
 }
 

@@ -115,8 +115,11 @@ static void add_tolerance(struct lines *l, const struct vs_json *status)
 
 static void add_space(struct lines *l, const struct vs_json *space, uint64_t trash_bytes)
 {
-    const uint64_t used = number(space, "file_bytes"), free_bytes = number(space, "room_bytes");
-    const uint64_t taken = used + (trash_bytes < free_bytes ? trash_bytes : free_bytes);
+    const uint64_t archived = number(space, "archive_trash_bytes");
+    const uint64_t used = number(space, "file_bytes") + archived;
+    const uint64_t free_bytes = number(space, "room_bytes");
+    const uint64_t free_trash = trash_bytes > archived ? trash_bytes - archived : 0;
+    const uint64_t taken = used + (free_trash < free_bytes ? free_trash : free_bytes);
     char span[TIME_SPAN_BYTES];
     struct row r = { "" };
 

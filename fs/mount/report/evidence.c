@@ -220,6 +220,7 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     f->trash_held_since_s = t->alarm.since_s;
     f->trash_quiet_bytes = t->alarm.quiet_bytes;
     (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
+    f->room_bytes += trash_alarm_archive_bytes(&t->alarm, s);
     f->trash_days = s->days;
     f->trash_bytes = s->bytes;
     f->trash_held_bytes = s->held_bytes;

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/alerts/alert.h"
 #include "fs/mount/report/schemes.h"
+#include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
@@ -97,8 +98,9 @@ static void add_warning(const struct space_facts *f, int64_t days_left, struct v
     vs_json_set_text(j, "warning", text);
 }
 
-/* `room_bytes` includes all trash, but held trash does not yield. The capacity includes what other
- * programs have stored on the disks, and not the space that failure domains leave unusable. */
+/* `room_bytes` includes the trash outside archives, but held trash does not yield. The capacity
+ * includes what other programs have stored on the disks, and not the space that failure domains
+ * leave unusable. */
 static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
                         const struct form_sums *forms, const struct room *all, struct vs_json *j)
 {
@@ -112,14 +114,18 @@ static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
                              .is_node_missing = all->is_node_missing || all->has_too_few_nodes };
     struct trash_state trash = { 0 };
     struct space_outlook outlook;
+    uint64_t archived;
 
     if (vs_json_get_u64(j, "room_bytes", &f.free_bytes) < 0 ||
         trash_state_read(fs->meta, &trash) < 0)
         f.is_node_missing = true;
+    archived = trash_alarms_archive_bytes(fs->trash_alarms, &trash);
+    vs_json_set_u64(j, "archive_trash_bytes", archived);
     if (stats->brake[0] == '\0') {
         const uint64_t yields = trash.bytes - trash.held_bytes;
+        const uint64_t stays = trash.held_bytes - archived;
 
-        f.free_bytes -= trash.held_bytes < f.free_bytes ? trash.held_bytes : f.free_bytes;
+        f.free_bytes -= stays < f.free_bytes ? stays : f.free_bytes;
         taken -= yields < taken ? yields : taken;
     }
     f.capacity_bytes = f.free_bytes + taken;

@@ -12,6 +12,7 @@
 /* Make the report from the sums of all chunks:
  *   file_bytes      of all files
  *   room_bytes      so much film still fits, with the redundancy of new files
+ *   archive_trash_bytes  held by the policy `hold`; the rest of the trash is part of room_bytes
  *   too_few_nodes   true if room_bytes is 0 because too few nodes accept data; otherwise absent
  *   size_bytes, used_bytes, free_bytes  of all stores that are up; stores on one disk share its
  *                   size and its free bytes; `used` counts only what V-Stack has stored

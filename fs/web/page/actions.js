@@ -134,7 +134,7 @@ async function planDeletion(entries) {
   }
   // The free space includes the trash, which yields when little else is left.
   const { space, trash, nodes } = await ask("/api/live");
-  const [free, trashed] = [Number(space.room_bytes), Number(trash.bytes)];
+  const [free, trashed] = [Number(space.room_bytes), Number(trash.bytes) - Number(space.archive_trash_bytes ?? 0)];
   const isNearlyFull = !(free - trashed > YIELD_SHARE * (free + Number(space.file_bytes)));
   plan.isSpaceLow = isNearlyFull || nodes.some((/** @type {{full?: boolean}} */ node) => node.full);
   return plan;

@@ -29,7 +29,7 @@ function tolerance(status) {
 /** @param {Status} status
  * @returns {Answer} */
 function space({ space: s = {} }) {
-  const [used, free] = [Number(s.file_bytes), Number(s.room_bytes)];
+  const [used, free] = [Number(s.file_bytes) + Number(s.archive_trash_bytes ?? 0), Number(s.room_bytes)];
   const percent = Math.round(100 * used / Math.max(1, used + free));
   if (Number.isNaN(percent)) return { value: "Unknown", detail: "" };
   if (s.too_few_nodes) return { value: "Unknown", detail: "Too few disks accept new data", warns: true };

@@ -62,3 +62,24 @@ await_stored $((48 * MIB))
 trash release >/dev/null
 cp "$WORK/large" "$MNT/large"
 same "$WORK/large" "$MNT/large"
+
+# What an archive holds is used space, at once and after a restart, also beside a mass change.
+rm "$MNT/large" "$MNT/old1"
+trash release >/dev/null
+trash empty >/dev/null
+await_stored 0
+mkdir "$MNT/archive"
+trash policy "$MNT/archive" hold >/dev/null
+uses_mib() { [ $(($(df --output=used -B1 "$MNT" | tail -n 1) / MIB)) -eq "$1" ]; }
+cp "$WORK/clip" "$MNT/archive/clip"
+for n in $(seq 24); do cp -p "$WORK/old" "$MNT/old$n"; done
+rm "$MNT/archive/clip"
+uses_mib 56 || fail "df: $(df "$MNT")"
+vs_umount
+vs_mount "${disks[@]}"
+rm "$MNT"/old*
+status_is '"\(.trash.held_files) \(.space.archive_trash_bytes)"' "25 $((8 * MIB))"
+await "$PATIENCE_S" uses_mib 8
+[ "$(free_mib)" -le $((empty_mib - 8)) ] || fail "df counts the archive's trash as free: $(df "$MNT")"
+trash release "$MNT/archive" >/dev/null
+await "$PATIENCE_S" uses_mib 0

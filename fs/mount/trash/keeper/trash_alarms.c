@@ -120,6 +120,15 @@ int trash_alarms_get(struct trash_alarms *a, enum trash_alarms_age age, struct t
     return 0;
 }
 
+uint64_t trash_alarms_archive_bytes(struct trash_alarms *a, const struct trash_state *now)
+{
+    if (a == NULL)
+        return 0;
+
+    VS_LOCK_SCOPE(&a->result_lock);
+    return trash_alarm_archive_bytes(&a->result, now);
+}
+
 bool trash_alarms_include(struct trash_alarms *a, uint64_t seq)
 {
     VS_LOCK_SCOPE(&a->lock);

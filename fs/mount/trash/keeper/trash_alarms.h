@@ -20,6 +20,8 @@ void trash_alarms_stop(struct trash_alarms *a);
 void trash_alarms_free(struct trash_alarms *a);
 
 int trash_alarms_get(struct trash_alarms *a, enum trash_alarms_age age, struct trash_alarm *ret);
+/* See trash_alarm_archive_bytes(). This does not block, and allows NULL. */
+uint64_t trash_alarms_archive_bytes(struct trash_alarms *a, const struct trash_state *now);
 /* Whether the last result has this record among its files. */
 bool trash_alarms_include(struct trash_alarms *a, uint64_t seq);
 /* The same, or it is an older copy of one of them, which would raise the next alarm. */
