@@ -1,6 +1,7 @@
 /* trash_alarm: see the header. */
 #include "meta/report/trash_alarm.h"
 #include "common/base/assert.h"
+#include "common/base/file_kind.h"
 #include "meta/model/trash_guard.h"
 #include "meta/model/trash_subtree.h"
 #include <string.h>
@@ -84,6 +85,20 @@ static void widen_alarm(struct trash_alarm *alarm, const struct trash_held *h)
     alarm->files++;
 }
 
+/* A new video or photo may be the only one of its kind, so only a sound successor makes it a draft.
+ * An expected loss is no evidence: a mass change that was mostly harmless leaves such files. */
+static bool is_draft_or_duplicate(const struct trash_held *h)
+{
+    const char *slash = strrchr(h->path, '/'), *name = slash != NULL ? slash + 1 : h->path;
+    const enum file_kind kind = file_kind_of(name, strlen(name));
+
+    if (h->fate == TRASH_FATE_TRIVIAL || h->fate == TRASH_FATE_REACHABLE)
+        return true;
+    if (h->fate != TRASH_FATE_UNSETTLED || h->is_damaged)
+        return false;
+    return h->was_replaced || (kind != FILE_KIND_VIDEO && kind != FILE_KIND_IMAGE);
+}
+
 void trash_alarm_decide(struct trash_held *const *held, size_t count, struct trash_alarm *ret)
 {
     const bool is_mass = is_mass_loss(held, count);
@@ -107,6 +122,7 @@ void trash_alarm_decide(struct trash_held *const *held, size_t count, struct tra
             widen_alarm(ret, h);
         } else {
             ret->quiet_bytes += h->bytes;
+            ret->quiet_last_copies += !is_draft_or_duplicate(h);
         }
     }
 }

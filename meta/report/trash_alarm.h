@@ -23,6 +23,7 @@ struct trash_held {
     char *path; /* that of the record, with a NUL; owned by the caller */
     enum trash_fate fate;
     bool is_damaged, is_mass, is_policy; /* the reasons for its hold */
+    bool was_replaced;                   /* Other content has taken its name. */
     bool is_superseded;                  /* It is lost only through a later record with an alarm. */
     bool is_alarm;                       /* the result */
 };
@@ -33,8 +34,9 @@ struct trash_alarm {
     int64_t since_s;
     char folder[TRASH_PATH_BYTES_MAX + 1]; /* the deepest that has had all these files */
 
-    enum trash_hold held_cause;         /* like `cause`, but of all held files */
-    uint64_t quiet_bytes;               /* held without an alarm */
+    enum trash_hold held_cause; /* like `cause`, but of all held files */
+    uint64_t quiet_bytes;       /* held without an alarm */
+    uint64_t quiet_last_copies; /* such files that are not known to be drafts or duplicates */
     uint64_t policy_bytes, other_bytes; /* held by the policy `hold`, and for other reasons */
 };
 

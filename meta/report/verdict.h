@@ -84,10 +84,11 @@ struct verdict_facts {
     /* ---- the trash; only a mount reads it ---- */
     uint32_t trash_days; /* 0: deleting frees space at once */
     uint64_t trash_bytes, trash_held_bytes;
-    uint64_t trash_quiet_bytes; /* held without an alarm */
-    uint64_t room_bytes;        /* for new files, if the trash were empty */
-    uint64_t trash_held_files;  /* only those that raise an alarm */
-    const char *trash_held_in;  /* a folder that has had all of them, from the root */
+    uint64_t trash_quiet_bytes;       /* held without an alarm */
+    uint64_t trash_quiet_last_copies; /* such files that may be last copies */
+    uint64_t room_bytes;              /* for new files, if the trash were empty */
+    uint64_t trash_held_files;        /* only those that raise an alarm */
+    const char *trash_held_in;        /* a folder that has had all of them, from the root */
     int64_t trash_held_since_s;
     int64_t clock_behind_s;         /* how far the clock is behind the log, if that is a problem */
     const char *node_keeping_space; /* The trash has yielded there, and no space was freed. */

@@ -139,12 +139,23 @@ void verdict_rule_held_space(const struct verdict_facts *f, struct problem_list 
         f->trash_quiet_bytes <= f->room_bytes / TRASH_MASS_SHARE)
         return;
     problem_begin(p, VERDICT_OK, "held_space", "Held files take much of the free space");
-    problem_add_consequence(
-        p, "They look like drafts or duplicates, but the trash keeps them until you decide");
+    if (f->trash_quiet_last_copies > 0)
+        problem_add_consequence(p,
+                                "Of these, %" PRIu64 " may be the last copy of a file. The trash "
+                                "keeps them until you decide",
+                                f->trash_quiet_last_copies);
+    else
+        problem_add_consequence(p, "They are drafts, duplicates or replaced versions, but the "
+                                   "trash keeps them until you decide");
     problem_add_remedy(p, "To see them, run:");
     problem_add_command(p, "vstackfs trash ls");
     verdict_add_mount_option(f, p);
     problem_set_action(p, "trash", NULL);
+    if (f->trash_quiet_last_copies > 0) { /* No command to paste may release them all. */
+        problem_add_remedy(p, "Restore those that you need. Release each other file or folder "
+                              "with vstackfs trash release and its path.");
+        return;
+    }
     problem_add_remedy(p, "If you need none of them, run:");
     problem_add_command(p, "vstackfs trash release");
     verdict_add_mount_option(f, p);

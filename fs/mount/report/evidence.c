@@ -219,6 +219,7 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     f->trash_held_files = t->alarm.files;
     f->trash_held_since_s = t->alarm.since_s;
     f->trash_quiet_bytes = t->alarm.quiet_bytes;
+    f->trash_quiet_last_copies = t->alarm.quiet_last_copies;
     (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
     f->room_bytes += trash_alarm_archive_bytes(&t->alarm, s);
     f->trash_days = s->days;

@@ -148,3 +148,10 @@ trash policy "$MNT" hold >/dev/null
 make_bytes "$MNT/draft" $(($(vs_status .space.room_bytes) / 4))
 rm "$MNT/draft"
 cured_at_once held_space 'trash release'
+trash empty >/dev/null
+make_bytes "$MNT/clip.mp4" $(($(vs_status .space.room_bytes) / 4))
+rm "$MNT/clip.mp4"
+await "$PATIENCE_S" has_problem held_space
+problems_of held_space | finds '1 may be the last copy'
+refute remedy_of held_space 'trash release'
+cured_by held_space trash release "$MNT/clip.mp4"

@@ -73,6 +73,7 @@ static int read_fate(struct held_files *l, struct held_file *f, const struct tra
     struct trash_age age;
     const int r = trash_age_read(l->fs->meta, f->kept_ino, &age);
 
+    f->held.was_replaced = r == 0 && age.was_replaced;
     if (r == 0 && trash_fate_by_age(t, &age) != TRASH_FATE_LOST)
         f->held.fate = trash_fate_by_age(t, &age);
     return r == -ENOENT ? 0 : r;

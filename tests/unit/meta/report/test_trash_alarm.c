@@ -135,6 +135,39 @@ static void newly_held_bytes_are_an_archives_except_during_a_mass_change(void **
     assert_int_equal(trash_alarm_archive_bytes(&l.alarm, &now), 0);
 }
 
+static void only_known_drafts_and_duplicates_are_no_last_copies(void **state)
+{
+    const struct {
+        const char *path;
+        struct trash_held held;
+        bool is_last_copy;
+    } cases[] = {
+        { "a/b.mkv", { .fate = TRASH_FATE_REACHABLE }, false },
+        { "a/b.nfo", { .fate = TRASH_FATE_TRIVIAL }, false },
+        { "a/b.cache", { .fate = TRASH_FATE_UNSETTLED }, false },
+        { "a/b.mkv", { .fate = TRASH_FATE_UNSETTLED, .was_replaced = true }, false },
+        { "a/b.mkv",
+          { .fate = TRASH_FATE_UNSETTLED, .was_replaced = true, .is_damaged = true },
+          true },
+        { "a/b.mkv", { .fate = TRASH_FATE_UNSETTLED }, true },
+        { "b.jpg", { .fate = TRASH_FATE_UNSETTLED }, true },
+        { "a/b.cache", { .fate = TRASH_FATE_EXPECTED }, true },
+        { "a/b.cache", { .fate = TRASH_FATE_REPLACING }, true },
+        { "a/b.cache", { .fate = TRASH_FATE_LOST }, true },
+    };
+
+    (void)state;
+    for (size_t n = 0; n < sizeof(cases) / sizeof(cases[0]); n++) {
+        struct held_list l = { .count = 0 };
+        struct trash_held held = cases[n].held;
+
+        held.is_mass = true;
+        add(&l, 2, "twin", (struct trash_held){ .is_mass = true, .fate = TRASH_FATE_REACHABLE });
+        assert_int_equal(add(&l, 1, cases[n].path, held), 0);
+        assert_int_equal(l.alarm.quiet_last_copies, cases[n].is_last_copy);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -142,6 +175,7 @@ int main(void)
         cmocka_unit_test(a_ring_excuses_neither_a_deletion_nor_a_late_replacement),
         cmocka_unit_test(a_rename_does_not_make_a_file_trivial),
         cmocka_unit_test(newly_held_bytes_are_an_archives_except_during_a_mass_change),
+        cmocka_unit_test(only_known_drafts_and_duplicates_are_no_last_copies),
         cmocka_unit_test(duplicates_hide_no_mass_loss),
         cmocka_unit_test(the_last_file_of_a_mass_loss_keeps_its_alarm),
         cmocka_unit_test(the_remedy_covers_the_accident_and_no_earlier_draft),
