@@ -69,6 +69,28 @@ def undo(b):
     check("the folder", files, files == {"a": "first", "b": "second", "b (2)": "first"})
 
 
+def moved(b):
+    """A video and its subtitles return into their folder, which was renamed."""
+    (MNT / "Party").mkdir()
+    for name in ("cake.srt", "cake.mp4", "cake-poster.jpg"):
+        (MNT / "Party" / name).write_text(name)
+        (MNT / "Party" / name).unlink()
+    (MNT / "Party").rename(MNT / "Birthday")
+    press(b, "#go-trash")
+    restore(b, "Party/cake.mp4")
+    shows(b, "#notice", "Restored “Birthday/cake.mp4”.")
+    names = sorted(os.listdir(MNT / "Birthday"))
+    check("the folder", names, names == ["cake-poster.jpg", "cake.mp4", "cake.srt"])
+
+    # The video's row is the newer one, so the subtitles are back before their own row is restored.
+    for name in ("cake.srt", "cake.mp4"):
+        (MNT / "Birthday" / name).unlink()
+    press(b, "#go-library")
+    press(b, "#go-trash")
+    restore(b, "Birthday/cake.mp4", "Birthday/cake.srt")
+    shows(b, "#notice", "Restored 2 items.")
+
+
 def lost(b):
     b.open(f"{URL}#play=Family/v2.mp4")
     shows(b, "#playback", "too many of the disks that hold it are missing")
@@ -82,4 +104,4 @@ def lost(b):
 
 with Browser(1280, 900) as browser:
     for step in sys.argv[2:]:
-        {"overwritten": overwritten, "undo": undo, "lost": lost}[step](browser)
+        {"overwritten": overwritten, "undo": undo, "moved": moved, "lost": lost}[step](browser)

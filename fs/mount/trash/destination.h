@@ -44,4 +44,9 @@ void destination_vacate(struct destinations *all, const struct trash_place *at);
 bool destination_displace(struct destinations *all, const struct trash_place *at,
                           const struct ns_attr *file);
 
+/* Plan to restore what was deleted along with the video that had this place:
+ * fs/mount/trash/sidecars.c. */
+void sidecars_restore(struct destinations *all, const struct trash_record *removal,
+                      const struct trash_place *video);
+
 #endif

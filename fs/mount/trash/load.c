@@ -5,6 +5,7 @@
  * and all records of those are read. If the index does not cover the log, all of it is loaded. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/file_kind.h"
 #include "common/base/list.h"
 #include "fs/mount/trash/past/scope.h"
 #include "fs/mount/trash/plan.h"
@@ -21,7 +22,9 @@ struct selection {
     uint8_t *bits;      /* one for each seq from `first` on; NULL: all are selected */
     uint64_t first;
     struct trash_events of_inode;
-    uint8_t *texts; /* free memory for the next records */
+    uint32_t last_part;   /* hash of the name in PATH */
+    uint64_t sibling_dir; /* the last one that select_siblings() has done */
+    uint8_t *texts;       /* free memory for the next records */
     size_t texts_left;
 };
 
@@ -49,6 +52,13 @@ static int select_inode(struct selection *s, uint64_t ino)
     return r;
 }
 
+static const char *last_part_of(const struct plan *p)
+{
+    const char *slash = memrchr(p->q->path, '/', p->path_len);
+
+    return slash != NULL ? slash + 1 : p->q->path;
+}
+
 static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
 {
     return trash_index_name(vs_container_of(scope, struct selection, scope)->p->index, text, len);
@@ -58,9 +68,6 @@ static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
 static int scope_find(struct selection *s)
 {
     struct plan *p = s->p;
-    const char *slash = memrchr(p->q->path, '/', p->path_len);
-    const char *last = slash != NULL ? slash + 1 : p->q->path;
-    const uint32_t last_hash = hash_of(&s->scope, last, strlen(last));
     struct trash_events page = { 0 }, events = { 0 };
     struct past_name *names;
     uint64_t at = p->cut;
@@ -68,7 +75,7 @@ static int scope_find(struct selection *s)
 
     while (r == 0 && (r = trash_index_next(p->index, &at, &page)) == 0 && page.count > 0)
         for (size_t n = 0; r == 0 && n < page.count; n++)
-            if ((page.v[n].is_dir || page.v[n].name == last_hash) &&
+            if ((page.v[n].is_dir || page.v[n].name == s->last_part) &&
                 (r = vs_array_room(events.v, events.count, events.cap)) == 0)
                 events.v[events.count++] = page.v[n];
     names = plan_alloc(p, (events.count + 1) * sizeof(*names));
@@ -96,6 +103,52 @@ static bool matters(struct selection *s, const struct trash_event *e)
            trash_path_may_be_within(e->path, s->folder);
 }
 
+/* Whether the event takes the name in PATH from a file that may be a video, and have sidecars. */
+static bool may_lose_video(const struct selection *s, const struct trash_event *e)
+{
+    const struct plan *p = s->p;
+    enum file_kind kind;
+
+    if (p->q->verb != TRASH_RESTORE || e->is_dir || e->links >= 0 || e->name != s->last_part)
+        return false;
+    kind = file_kind_of(last_part_of(p), strlen(last_part_of(p)));
+    /* Its entry may have another name than its owner knew. */
+    if (kind != FILE_KIND_VIDEO && (kind != FILE_KIND_OTHER || p->q->id_count == 0))
+        return false;
+    return trash_path_may_be_within(e->path, s->folder);
+}
+
+/* Select the files that were deleted beside a video. */
+static int select_siblings(struct selection *s, const struct trash_event *video)
+{
+    struct trash_events events = { 0 };
+    int r;
+
+    if (video->dir == s->sibling_dir)
+        return 0;
+    s->sibling_dir = video->dir;
+    r = trash_index_find(s->p->index, TRASH_BY_DIR, video->dir, 0, 0, &events);
+    for (size_t n = 0; r == 0 && n < events.count; n++) {
+        const struct trash_event *e = &events.v[n];
+
+        if (e->kind == TRASH_REMOVED && e->seq < s->p->state.next_seq && !is_selected(s, e->seq))
+            r = select_inode(s, e->ino);
+    }
+    free(events.v);
+    return r;
+}
+
+static int select_event(struct selection *s, const struct trash_event *e)
+{
+    int r = 0;
+
+    if (e->seq >= s->p->state.next_seq)
+        return 0;
+    if (!is_selected(s, e->seq) && matters(s, e))
+        r = select_inode(s, e->ino);
+    return r == 0 && may_lose_video(s, e) ? select_siblings(s, e) : r;
+}
+
 static int select_records(struct selection *s)
 {
     struct plan *p = s->p;
@@ -109,6 +162,7 @@ static int select_records(struct selection *s)
         page.count > 0 && page.v[0].seq < p->state.next_seq ? page.v[0].seq : p->state.next_seq;
     s->bits = plan_alloc(p, (p->state.next_seq - s->first) / CHAR_BIT + 1);
     s->folder = trash_index_path(p->index, p->q->path, p->path_len);
+    s->last_part = trash_index_name(p->index, last_part_of(p), strlen(last_part_of(p)));
     r = s->bits == NULL ? -ENOMEM : r;
     if (r == 0 && p->q->verb == TRASH_UNDO && !p->undoes_damage)
         r = scope_find(s);
@@ -117,8 +171,7 @@ static int select_records(struct selection *s)
         r = select_inode(s, file.ino);
     while (r == 0 && page.count > 0) {
         for (const struct trash_event *e = page.v; r == 0 && e < page.v + page.count; e++)
-            if (e->seq < p->state.next_seq && !is_selected(s, e->seq) && matters(s, e))
-                r = select_inode(s, e->ino);
+            r = select_event(s, e);
         if (r == 0)
             r = trash_index_next(p->index, &at, &page);
     }

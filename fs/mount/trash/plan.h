@@ -113,6 +113,8 @@ const struct trash_place *accident_own_place(struct plan *p, const struct trash_
 void plan_restore(struct plan *p); /* fs/mount/trash/restore.c */
 /* -ENOENT: nothing has had the path since that time: fs/mount/trash/undo.c. */
 int plan_undo(struct plan *p);
+/* If the plan renames the video at PATH, rename its sidecars too: fs/mount/trash/sidecars.c. */
+void sidecars_follow_undo(struct plan *p);
 /* Only add the actions that take back these changes, wherever they were made. */
 void plan_undo_records(struct plan *p, const struct trash_record *records, size_t count);
 /* Set `last_copy_bytes` in the actions of an undo. Call it before plan_apply(). */

@@ -59,6 +59,20 @@ static struct trash_place choose_place(struct restore *r, const struct trash_rec
     return to;
 }
 
+/* Sidecars would belong to the other video if this one gets a number. */
+static void add_with_sidecars(struct restore *r, const struct action *a,
+                              const struct trash_place *at)
+{
+    const struct trash_place video = { .dir = at->dir,
+                                       .name = a->to.name,
+                                       .name_len = a->to.name_len };
+    const bool returns_alone = is_path(r->p, at) && a->kind == ACTION_LINK;
+
+    destination_add(&r->names, *a);
+    if (returns_alone && a->status == ACTION_DUE && !a->is_numbered)
+        sidecars_restore(&r->names, a->record, &video);
+}
+
 /* True: nothing more is to be restored. */
 static bool restore_record(struct restore *r, const struct trash_record *t,
                            const struct trash_place *at)
@@ -88,7 +102,7 @@ static bool restore_record(struct restore *r, const struct trash_record *t,
         destination_number(&r->names, &a);
     else if (owner.ino != 0)
         a.status = -EEXIST;
-    destination_add(&r->names, a);
+    add_with_sidecars(r, &a, at);
     return is_named;
 }
 
@@ -181,7 +195,7 @@ static bool restore_video(struct restore *r, const struct trash_record *t,
     owner = destination_owner(&r->names, &to);
     if (owner.is_planned || (owner.ino != 0 && !displace_damage(r, &a, owner.ino)))
         return false;
-    destination_add(&r->names, a);
+    add_with_sidecars(r, &a, at);
     return true;
 }
 

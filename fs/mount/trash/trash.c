@@ -212,10 +212,22 @@ static void actions_json(const struct plan *p, struct vs_json *response)
                 (unsigned long long)last_copies);
 }
 
+/* A sidecar that is selected along with its video has returned with that. */
+static bool has_restored_entry(struct plan *p)
+{
+    for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
+        const bool is_requested = t->seq - p->q->first_id < p->q->id_count;
+
+        if (is_requested && (t->flags & TRASH_F_RESTORED) != 0 && plan_covers(p, &t->place))
+            return t->kind == TRASH_REMOVED && plan_may_see(p, t);
+    }
+    return false;
+}
+
 static int run_restore(struct plan *p, struct vs_json *response, char *why)
 {
     plan_restore(p);
-    if (p->list.error == 0 && p->list.count == 0)
+    if (p->list.error == 0 && p->list.count == 0 && !has_restored_entry(p))
         return vs_explain(-ENOENT, why,
                           "%.600s: no deleted file here is in the trash; see `vstackfs trash ls`. "
                           "`vstackfs undo` restores the overwritten files of a folder",

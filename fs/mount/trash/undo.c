@@ -184,6 +184,7 @@ int plan_undo(struct plan *p)
         plan_note_dir_time(p, &q.records[n].new_place);
     }
     plan_skip_busy(p);
+    sidecars_follow_undo(p);
     plan_add_dir_times(p);
     return r;
 }

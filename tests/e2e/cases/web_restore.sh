@@ -17,7 +17,7 @@ for n in 1 2 3; do cp "$edited" "$MNT/Family/v$n.mp4"; done
 cp "$WORK/garbage" "$MNT/Family/v0.mp4"
 await "$PATIENCE_S" status_is .trash.held_files 1
 
-visit overwritten undo
+visit overwritten undo moved
 same "$WORK/garbage" "$MNT/Family/v0 (2).mp4"
 same "$edited" "$MNT/Family/v1.mp4"
 for name in v0 'v1 (2)' v2 v3; do same "$clip" "$MNT/Family/$name.mp4"; done

@@ -146,6 +146,50 @@ static void a_file_gets_the_name_that_its_owner_knew(void **state)
     names_rig_check(r, AT(r, "d/a.bak"), "d/a.mkv");
 }
 
+static void a_video_returns_with_its_own_sidecars(void **state)
+{
+    static const char *const paths[] = { "d/a.en.srt",  "d/a.mkv",     "d/a-poster.jpg", "d/a.nfo",
+                                         "d/a.cut.mkv", "d/a.cut.srt", "d/b.srt",        "a.srt" };
+    struct names_rig *r = trig_start(state);
+
+    names_rig_mkdir(r, AT(r, "d"));
+    for (size_t n = 0; n < sizeof(paths) / sizeof(paths[0]); n++) {
+        names_rig_put(r, AT(r, paths[n]), paths[n]);
+        trig_remove(r, paths[n]);
+    }
+    names_rig_put(r, AT(r, "d/a.nfo"), "newer");
+    trig_move(r, "d", "e");
+    trig_restore(r, "d/a.mkv");
+    names_rig_check(r, AT(r, "e/a.en.srt"), "d/a.en.srt");
+    names_rig_check(r, AT(r, "e/a-poster.jpg"), "d/a-poster.jpg");
+    names_rig_check(r, AT(r, "e/a.nfo"), "newer");
+    assert_int_equal(listed(r, ""), 5);
+
+    names_rig_put(r, AT(r, "e/a.cut.mkv"), "another video");
+    trig_restore(r, "d/a.cut.mkv");
+    assert_false(trig_exists(r, "e/a.cut.srt"));
+}
+
+static void the_sidecars_that_were_renamed_with_a_video_follow_its_undo(void **state)
+{
+    struct names_rig *r = trig_start(state);
+    struct trash_request undo;
+
+    names_rig_put(r, AT(r, "a.mkv"), "video");
+    names_rig_put(r, AT(r, "a.en.srt"), "subtitles");
+    names_rig_put(r, AT(r, "a-poster.jpg"), "poster");
+    names_rig_put(r, AT(r, "b.de.srt"), "of another video");
+    undo = trig_mark(r);
+    trig_move(r, "a.mkv", "b.mkv");
+    trig_move(r, "a.en.srt", "b.en.srt");
+    trig_move(r, "a-poster.jpg", "b-poster.jpg");
+    assert_int_equal(trig_number(r, undo, "b.mkv", "changed"), 3);
+    names_rig_check(r, AT(r, "a.mkv"), "video");
+    names_rig_check(r, AT(r, "a.en.srt"), "subtitles");
+    names_rig_check(r, AT(r, "a-poster.jpg"), "poster");
+    assert_true(trig_exists(r, "b.de.srt"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -156,6 +200,8 @@ int main(void)
         NAMES_TEST(a_deleted_directory_returns_into_its_renamed_parent),
         NAMES_TEST(a_file_does_not_follow_its_directory_into_a_hidden_one),
         NAMES_TEST(a_file_gets_the_name_that_its_owner_knew),
+        NAMES_TEST(a_video_returns_with_its_own_sidecars),
+        NAMES_TEST(the_sidecars_that_were_renamed_with_a_video_follow_its_undo),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
