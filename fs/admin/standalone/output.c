@@ -45,6 +45,19 @@ static void print_import(const struct standalone *s, unsigned *number)
         printf(" %s\n", s->mountpoint);
 }
 
+static void print_retention(const struct vs_json *status)
+{
+    const unsigned long long days = cli_number(vs_json_get(status, "trash"), "days");
+
+    if (days == 0)
+        puts("The trash is off, so deleted files are not kept.");
+    else
+        printf(
+            "Deleted and overwritten files are kept for up to %llu day%s, while there is space.\n",
+            days, days == 1 ? "" : "s");
+    printf("To change that, run: %svstackfs trash config days=N\n", standalone_sudo());
+}
+
 static void print_next_steps(const struct standalone *s, const struct vs_json *status)
 {
     const char *share = s->answers.share;
@@ -100,6 +113,7 @@ int standalone_print_result(const struct standalone *s)
         printf("For the remedy, run: %svstackfs status\n", standalone_sudo());
         return CLI_DEGRADED;
     }
+    print_retention(status);
     print_next_steps(s, status);
     return 0;
 }
