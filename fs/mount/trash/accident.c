@@ -59,6 +59,8 @@ static bool is_disguise(const struct trash_record *t)
         return false;
     if (trash_is_temporary(to->name, to->name_len))
         return !trash_is_temporary(from->name, from->name_len);
+    if (file_is_apple_double(to->name, to->name_len)) /* It has that kind with any extension. */
+        return adds_extension;
     if (file_kind_of(to->name, to->name_len) != FILE_KIND_OTHER)
         return false;
     return adds_extension || file_kind_of(from->name, from->name_len) != FILE_KIND_OTHER;

@@ -65,9 +65,67 @@ static bool has_only_versions(struct plan *p, const struct trash_record *version
     return true;
 }
 
+static const struct trash_record *next_archive_alarm(struct plan *p, const struct trash_record *t)
+{
+    for (; t < p->records + p->record_count; t++)
+        if ((t->flags & TRASH_F_POLICY) != 0 && is_wanted_alarm(p, t))
+            return t;
+    return NULL;
+}
+
+/* Programs replace such files again and again, and only the last one is missing. */
+static bool is_last_loss_of_name(const struct plan *p, const struct trash_record *loss)
+{
+    const struct trash_place *at = &loss->place;
+
+    for (const struct trash_record *t = loss + 1;
+         t < p->records + p->record_count && accident_has_both(t, loss); t++) {
+        const bool has_name = t->place.dir == at->dir && t->place.name_len == at->name_len &&
+                              memcmp(t->place.name, at->name, at->name_len) == 0;
+
+        if (has_name && t->ino != loss->ino)
+            return false;
+    }
+    return true;
+}
+
+/* An archive's posters and .nfo files raise no alarm, but ransomware takes them too. One that is
+ * still under its name may have been updated on purpose. */
+static bool is_missing_housekeeping(struct plan *p, const struct trash_record *t)
+{
+    const struct trash_place *own;
+    struct ns_attr file;
+
+    if ((t->flags & TRASH_F_POLICY) == 0 || !trash_is_item(t) || !plan_covers(p, &t->place))
+        return false;
+    own = accident_own_place(p, t);
+    if (!trash_is_housekeeping(own->name, own->name_len) || !plan_may_see(p, t))
+        return false;
+    if (plan_lookup(p, own->dir, own->name, own->name_len, &file) != -ENOENT)
+        return false;
+    return is_last_loss_of_name(p, t);
+}
+
+/* The archives' losses on either side of a record, during a walk through the log. */
+struct neighbours {
+    const struct trash_record *before, *after;
+};
+
+static bool is_near_loss(struct plan *p, struct neighbours *n, const struct trash_record *t)
+{
+    while (n->after != NULL && n->after < t) {
+        n->before = n->after;
+        n->after = next_archive_alarm(p, n->before + 1);
+    }
+    if (n->before != NULL && accident_has_both(t, n->before))
+        return true;
+    return n->after != NULL && accident_has_both(t, n->after);
+}
+
 static void choose_records(struct damage *d)
 {
     struct plan *p = d->p;
+    struct neighbours losses = { .after = next_archive_alarm(p, p->records) };
 
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
         const struct trash_record *before = accident_previous(p, t);
@@ -76,7 +134,8 @@ static void choose_records(struct damage *d)
             *choice_of(d, t) = CHOICE_UNDONE;
             continue;
         }
-        if (!is_wanted_alarm(p, t))
+        if (!is_wanted_alarm(p, t) &&
+            !(is_near_loss(p, &losses, t) && is_missing_housekeeping(p, t)))
             continue;
         p->damaged_files++;
         if (has_only_versions(p, t))

@@ -56,7 +56,7 @@ finds 'damaged files: 22' <"$WORK/undone"
 equal "the new clip" "$(cat shoots/day/C01.MP4)" new
 equal "the old one" "$(cat 'shoots/day/C01 (2).MP4')" 'old cards/day/C01.MP4'
 equal "names" "$(find shoots/day -mindepth 1 | wc -l)" 25
-[ -d shoots/day/empty ] && [ shoots/day/seed -ef downloads/seed ] || fail "the folder is incomplete"
+[[ -d shoots/day/empty && shoots/day/seed -ef downloads/seed ]] || fail "the folder is incomplete"
 absent cards
 
 echo "== a file that took the name in the accident stays too, and a repetition changes nothing"
@@ -79,6 +79,17 @@ held=$(vs_status .trash.held_files)
 rm archive/replaced
 cured_at_once trash_hold 'trash release'
 equal "held files" "$(vs_status .trash.held_files)" "$held"
+trash release >/dev/null
+
+echo "== the posters that an archive loses in the same accident return, and one that was updated stays"
+hours_pass 3
+old_files archive/film/{film.bin,film.nfo,poster.jpg,fanart.jpg}
+echo updated >archive/film/fanart.jpg
+mv archive/film/film.nfo archive/film/film.nfo.lock && echo noise >archive/film/film.nfo.lock
+rm archive/film/{film.bin,poster.jpg}
+undo_as_advised
+equal "the folder" "$(contents archive/film | sed 's|old archive/film/[a-z.]*|old|g')" \
+    'fanart.jpg=updated|film.bin=old|film.nfo=old|poster.jpg=old'
 trash release >/dev/null
 
 echo "== a held version returns although its damaged file has left the trash"

@@ -121,9 +121,13 @@ static void a_file_gets_the_name_that_its_owner_knew(void **state)
 {
     static const char *const renames[][3] = {
         /* the first name, the last one, and the restored one */
-        { "d/a.mkv", "d/a.mkv.locked", "d/a.mkv" },      { "d/b.jpg", "d/8f3a.enc", "d/b.jpg" },
-        { "d/c.pdf", "d/c.pdf.lock", "d/c.pdf" },        { "d/d", "d/d~", "d/d" },
-        { "d/e.mkv", "d/party.mkv", "d/party.mkv" },     { "d/f.download", "d/f.mkv", "d/f.mkv" },
+        { "d/a.mkv", "d/a.mkv.locked", "d/a.mkv" },
+        { "d/b.jpg", "d/8f3a.enc", "d/b.jpg" },
+        { "d/c.pdf", "d/c.pdf.lock", "d/c.pdf" },
+        { "d/d", "d/d~", "d/d" },
+        { "d/e.mkv", "d/party.mkv", "d/party.mkv" },
+        { "d/f.download", "d/f.mkv", "d/f.mkv" },
+        { "d/._g", "d/._g.lock", "d/._g" },
         { "d/taken.mkv", "d/taken.old", "d/taken.old" },
     };
     struct names_rig *r = trig_start(state);
