@@ -145,11 +145,11 @@ at_exit() { unmount_small_disks "$CASE_DIR/small"; }
 DATA=$CASE_DIR/small-data
 vs_mount --disk "$CASE_DIR/small"
 trash policy "$MNT" hold >/dev/null
-make_bytes "$MNT/draft" $(($(vs_status .space.room_bytes) / 4))
+quarter=$(($(vs_status .space.room_bytes) / 4))
+make_bytes "$MNT/draft" "$quarter"
 rm "$MNT/draft"
 cured_at_once held_space 'trash release'
-trash empty >/dev/null
-make_bytes "$MNT/clip.mp4" $(($(vs_status .space.room_bytes) / 4))
+make_bytes "$MNT/clip.mp4" "$quarter"
 rm "$MNT/clip.mp4"
 await "$PATIENCE_S" has_problem held_space
 problems_of held_space | finds '1 may be the last copy'
