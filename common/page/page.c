@@ -4,7 +4,9 @@
  * 404 for a name that is no file of the page. */
 #include "common/page/page.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/crc.h"
+#include "common/os/text_file.h"
 #include "common/page/site.h"
 
 #include <inttypes.h>
@@ -12,6 +14,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+
+#define RESOLVER_BYTES_MAX 65536
 
 /* Nothing comes from another server, and nothing runs that is not in a file of this server. The
  * player hands films to the browser as blob: URLs. */
@@ -77,6 +81,16 @@ bool page_is_wanted(struct http_req *q)
     return accept != NULL && strstr(accept, "text/html") != NULL;
 }
 
+/* The file is read each time, because DHCP may write it long after the server has started. */
+static bool is_name_from_router(const char *host, const char *machine)
+{
+    VS_AUTO_FREE char *text = NULL;
+    size_t len;
+
+    return text_file_load(SITE_RESOLVER_CONF, RESOLVER_BYTES_MAX, &text, &len) == 0 &&
+           site_has_searched_host(host, machine, text);
+}
+
 void page_admit(struct http_req *q, const char *own_name)
 {
     const char *host = http_req_header(q, "Host"), *origin = http_req_header(q, "Origin");
@@ -88,7 +102,7 @@ void page_admit(struct http_req *q, const char *own_name)
     http_reply_header(q, "X-Content-Type-Options", "nosniff");
     http_reply_header(q, "Referrer-Policy", "no-referrer");
     http_reply_header(q, "Cross-Origin-Resource-Policy", "same-origin");
-    if (!site_has_host(host, machine, own_name))
+    if (!site_has_host(host, machine, own_name) && !is_name_from_router(host, machine))
         http_reply_error(q, 421, "other-host",
                          "This server is not '%.100s'; open it by its address, as localhost, or as "
                          "%s.",

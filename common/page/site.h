@@ -10,10 +10,18 @@
 
 #include <stdbool.h>
 
+#define SITE_RESOLVER_CONF "/etc/resolv.conf"
+
 /* Say whether the header Host (HOST or HOST:PORT) names this server: by an address, as localhost,
  * as `machine` or MACHINE.local, or as `own_name`, which may be NULL. A NULL `host` comes from a
  * client that is no browser, and is accepted. */
 bool site_has_host(const char *host, const char *machine, const char *own_name);
+
+/* Say whether the header Host is MACHINE.DOMAIN, for a search domain in `resolver_conf`, the text
+ * of SITE_RESOLVER_CONF. A router announces its domain, such as fritz.box, by DHCP. Whoever
+ * controls that name also controls what MACHINE alone resolves to, so no further site is trusted.
+ */
+bool site_has_searched_host(const char *host, const char *machine, const char *resolver_conf);
 
 /* Say whether the header Origin names the site of `host`. A NULL `origin` comes from a client that
  * is no browser, and is accepted. */

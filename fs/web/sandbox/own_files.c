@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/http/site_cert.h"
 #include "common/os/text_file.h"
+#include "common/page/site.h"
 #include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
@@ -16,6 +17,7 @@ void own_files_name(const char *users_file, const char *certificate_folder)
 {
     VS_AUTO_FREE char *folder = NULL;
 
+    snprintf(paths[OWN_RESOLVER_CONF], PATH_MAX, SITE_RESOLVER_CONF);
     if (users_file != NULL) {
         snprintf(paths[OWN_USERS], PATH_MAX, "%s", users_file);
         snprintf(paths[OWN_SESSIONS], PATH_MAX, "%s" OWN_FILES_SESSIONS_SUFFIX, users_file);

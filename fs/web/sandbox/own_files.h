@@ -1,4 +1,4 @@
-/* own_files: the five files that the web server needs outside the library. Their directories hold
+/* own_files: the six files that the web server needs outside the library. Their directories hold
  * other secrets, such as the key, so the confined server reaches them only through its helper.
  *
  * Failure: a negative errno; -EACCES for any other file. Threads: any, after own_files_name(). */
@@ -11,7 +11,15 @@
 #define OWN_FILES_LINKS_SUFFIX    ".links"
 
 /* The first three can be changed. */
-enum own_file_id { OWN_USERS, OWN_SESSIONS, OWN_LINKS, OWN_CHAIN, OWN_PRIVATE_KEY, OWN_FILE_COUNT };
+enum own_file_id {
+    OWN_USERS,
+    OWN_SESSIONS,
+    OWN_LINKS,
+    OWN_CHAIN,
+    OWN_PRIVATE_KEY,
+    OWN_RESOLVER_CONF,
+    OWN_FILE_COUNT
+};
 
 /* Call it before the helper is forked. Each argument is NULL if the server does not need it. */
 void own_files_name(const char *users_file, const char *certificate_folder);

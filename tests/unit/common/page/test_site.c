@@ -35,6 +35,36 @@ static void only_addresses_and_own_names_are_this_server(void **state)
     assert_true(site_has_host(NULL, "nas", NULL));
 }
 
+static void only_this_machine_in_a_search_domain_is_this_server(void **state)
+{
+    static const char conf[] = "\n# search old.example\nnameserver 192.0.2.1\ndomain lan\n"
+                               "search\tfritz.box  home.arpa. . # evil.example\noptions edns0";
+    static const char *const own[] = { "nas.fritz.box", "NAS.Fritz.Box:8080", "nas.lan",
+                                       "nas.home.arpa" };
+    static const char *const foreign[] = { "nas.evil.example",
+                                           "nas.old.example",
+                                           "pc.fritz.box",
+                                           "nas.fritz.box.evil",
+                                           "nas.fritz",
+                                           "nas.box",
+                                           "nas.",
+                                           "nas.:80",
+                                           "nas-fritz.box",
+                                           "nas.edns0",
+                                           "nas.search",
+                                           "nas.x.lan",
+                                           "" };
+
+    (void)state;
+    for (unsigned i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
+        assert_true(site_has_searched_host(own[i], "nas", conf));
+        assert_false(site_has_searched_host(own[i], "nas", ""));
+    }
+    for (unsigned i = 0; i < sizeof(foreign) / sizeof(foreign[0]); i++)
+        assert_false(site_has_searched_host(foreign[i], "nas", conf));
+    assert_false(site_has_searched_host(".lan", "", conf));
+}
+
 static void a_change_comes_from_the_page_of_this_host(void **state)
 {
     (void)state;
@@ -64,6 +94,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_addresses_and_own_names_are_this_server),
+        cmocka_unit_test(only_this_machine_in_a_search_domain_is_this_server),
         cmocka_unit_test(a_change_comes_from_the_page_of_this_host),
         cmocka_unit_test(browsers_say_which_site_asks),
     };
