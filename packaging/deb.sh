@@ -71,6 +71,7 @@ Maintainer: $maintainer
 Installed-Size: $(du -sk --apparent-size "$root/usr" | cut -f1)
 Depends: ${libraries#shlibs:Depends=}, fuse3, systemd-standalone-sysusers | systemd
 Recommends: fdisk, xfsprogs, smartmontools, libheif1, python3, python3-cryptography
+Suggests: samba, wsdd2 | wsdd-server, avahi-daemon
 Section: video
 Priority: optional
 Description: distributed video store that is mounted as a directory

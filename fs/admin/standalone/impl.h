@@ -5,12 +5,15 @@
 #include "fs/admin/disks/list.h"
 #include "fs/admin/host/program.h"
 #include "fs/admin/host/units.h"
+#include "fs/admin/standalone/own_file.h"
 #include "fs/admin/standalone/standalone.h"
 #include "fs/admin/support/question.h"
 
 #define STANDALONE_GROUP      "media"
 #define STANDALONE_WORD_BYTES 72
 #define MIRROR_SERVICE        "vstack-mirror@main"
+#define SAMBA_CONF            "/etc/samba/smb.conf"
+#define SHARE_FILE            "smb.conf" /* in /etc/vstack */
 #define PAGE_ANY_ADDRESS      "0.0.0.0"
 #define ANSWER_NONE           "none"
 #define ANSWER_UNCHANGED      "unchanged"
@@ -72,8 +75,8 @@ struct step {
     int (*apply)(struct standalone *s);
 };
 
-extern const struct step step_library, step_nodes, step_group, step_defaults, step_share, step_page,
-    step_alerts, step_mirror, step_jellyfin, step_former;
+extern const struct step step_library, step_nodes, step_group, step_defaults, step_samba,
+    step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin, step_former;
 
 /* ---- state.c ---- */
 
@@ -128,6 +131,17 @@ int library_forecast(struct standalone *s);
 const char *library_node_directory(const struct host_disk *d, char ret[MACHINE_PATH_BYTES]);
 /* Return whether the group may write to the top of the mounted library. */
 bool access_is_granted(const struct standalone *s);
+/* Return whether the machine has Samba, and is to have a share. */
+bool share_is_wanted(const struct standalone *s);
+/* Return whether Samba's configuration names the file. A line that is commented out counts, too. */
+bool samba_includes(const char *path);
+/* Save the file, check it, and have Samba's configuration include it. */
+int samba_include(struct standalone *s, const struct own_file *f);
+/* Write the packages that would announce the share, each after a blank. False: none is missing. */
+bool discovery_find_missing(char ret[STANDALONE_WORD_BYTES]);
+/* Write the IPv4 address of this machine in its network. False: it has none. */
+bool discovery_find_address(char ret[STANDALONE_WORD_BYTES]);
+bool group_has_member(const char *group_name, const char *user);
 /* Set answers.share, if Samba is installed. */
 int share_choose_name(struct standalone *s);
 bool share_needs_password(const struct standalone *s);

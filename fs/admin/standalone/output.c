@@ -61,7 +61,7 @@ static void print_retention(const struct vs_json *status)
 static void print_next_steps(const struct standalone *s, const struct vs_json *status)
 {
     const char *share = s->answers.share;
-    char url[DISK_PATH_BYTES];
+    char url[DISK_PATH_BYTES], packages[STANDALONE_WORD_BYTES], address[STANDALONE_WORD_BYTES];
     bool has_one_disk = false;
     unsigned number = 0;
 
@@ -94,7 +94,13 @@ static void print_next_steps(const struct standalone *s, const struct vs_json *s
         printf("  %u. Open %s and sign in as %s.\n", ++number, url, s->answers.user);
         page_print_fingerprint(s);
     }
+    if (share[0] != '\0' && discovery_find_missing(packages))
+        printf("  %u. To see this machine in the network view of Windows and of a Mac, run:\n"
+               "       %sapt install%s\n",
+               ++number, standalone_sudo(), packages);
     putchar('\n');
+    if (s->answers.user[0] != '\0' && discovery_find_address(address))
+        printf("If a computer does not find %s, use the address %s instead.\n", s->host, address);
     if (s->has_joined_group)
         printf("To write to %s without sudo, log in again.\n", s->mountpoint);
     puts("To change anything, use Settings in the page, or run setup again.");

@@ -14,16 +14,19 @@
 
 /* ---- the group ---- */
 
-static bool lacks_membership(const char *user)
+bool group_has_member(const char *group_name, const char *user)
 {
-    const struct group *group = getgrnam(STANDALONE_GROUP);
+    const struct group *group = getgrnam(group_name);
 
-    if (user[0] == '\0')
-        return false;
     for (size_t i = 0; group != NULL && group->gr_mem[i] != NULL; i++)
         if (strcmp(group->gr_mem[i], user) == 0)
-            return false;
-    return true;
+            return true;
+    return false;
+}
+
+static bool lacks_membership(const char *user)
+{
+    return user[0] != '\0' && !group_has_member(STANDALONE_GROUP, user);
 }
 
 static bool group_differs(const struct standalone *s)

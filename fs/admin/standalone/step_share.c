@@ -1,13 +1,11 @@
 /* step_share: a writable Samba share without guests, in a file that Samba's own includes. */
 #include "common/base/cleanup.h"
-#include "common/os/text_file.h"
 #include "fs/admin/standalone/impl.h"
 #include "fs/admin/standalone/own_file.h"
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
-#define SAMBA_CONF      "/etc/samba/smb.conf"
 #define SHARE_NAMES_MAX 100
 
 /* mount-examples/smb.conf explains these settings. */
@@ -35,7 +33,7 @@ static bool is_samba_installed(void)
     return program_exists("smbd") && access(SAMBA_CONF, F_OK) == 0;
 }
 
-static bool is_wanted(const struct standalone *s)
+bool share_is_wanted(const struct standalone *s)
 {
     return s->answers.share[0] != '\0' && is_samba_installed();
 }
@@ -55,18 +53,8 @@ static struct own_file share_file(const struct standalone *s)
     const char *path = s->mountpoint;
 
     if (!has_modules())
-        return own_file_make("smb.conf", SHARE_TEXT, s->answers.share, path, path);
-    return own_file_make("smb.conf", SHARE_TEXT MODULES_TEXT, s->answers.share, path, path, path);
-}
-
-/* A line that the user has commented out counts, too. */
-static bool is_included(const struct own_file *share)
-{
-    VS_AUTO_FREE char *text = NULL;
-    size_t len;
-
-    return text_file_load(SAMBA_CONF, MACHINE_FILE_BYTES_MAX, &text, &len) == 0 &&
-           strstr(text, share->path) != NULL;
+        return own_file_make(SHARE_FILE, SHARE_TEXT, s->answers.share, path, path);
+    return own_file_make(SHARE_FILE, SHARE_TEXT MODULES_TEXT, s->answers.share, path, path, path);
 }
 
 /* Samba silently merges shares that have the same name. The name that a former system disk had is
@@ -75,7 +63,7 @@ int share_choose_name(struct standalone *s)
 {
     char heading[2 * STANDALONE_WORD_BYTES], *name = s->answers.share;
     const struct own_file share = share_file(s);
-    const bool is_settled = name[0] != '\0' && is_included(&share);
+    const bool is_settled = name[0] != '\0' && samba_includes(share.path);
     VS_AUTO_FREE char *shares = NULL;
 
     if (is_settled || s->answers.user[0] == '\0' || !is_samba_installed())
@@ -97,7 +85,7 @@ bool share_needs_password(const struct standalone *s)
 {
     char why[VS_WHY_BYTES];
 
-    return is_wanted(s) && s->answers.user[0] != '\0' &&
+    return share_is_wanted(s) && s->answers.user[0] != '\0' &&
            program_run(PROGRAM_ARGV("pdbedit", "--user", s->answers.user), NULL, NULL, why) < 0;
 }
 
@@ -105,9 +93,9 @@ static bool share_differs(const struct standalone *s)
 {
     const struct own_file share = share_file(s);
 
-    if (!is_wanted(s))
+    if (!share_is_wanted(s))
         return false;
-    return own_file_is_due(&share) || !is_included(&share) || share_needs_password(s);
+    return own_file_is_due(&share) || !samba_includes(share.path) || share_needs_password(s);
 }
 
 static void share_print_plan(const struct standalone *s)
@@ -115,7 +103,8 @@ static void share_print_plan(const struct standalone *s)
     const struct own_file share = share_file(s);
 
     standalone_print_line("share", "\\\\%s\\%s, for the group " STANDALONE_GROUP "%s", s->host,
-                          s->answers.share, is_included(&share) ? "" : "; adds a line to smb.conf");
+                          s->answers.share,
+                          samba_includes(share.path) ? "" : "; adds a line to smb.conf");
     if (s->answers.user[0] != '\0' && !share_needs_password(s))
         standalone_print_line("", "%s keeps the present Samba password", s->answers.user);
 }
@@ -125,18 +114,6 @@ static void share_print_kept(const struct standalone *s)
     const struct own_file share = share_file(s);
 
     own_file_print_kept(&share);
-}
-
-static int include_share(struct standalone *s, const struct own_file *share)
-{
-    char line[MACHINE_PATH_BYTES + sizeof("include = \n")];
-
-    if (own_file_save(share, s->why) < 0 || standalone_run(s, "testparm", "-s", share->path) < 0)
-        return -EINVAL;
-    if (is_included(share))
-        return 0;
-    snprintf(line, sizeof(line), "include = %s\n", share->path);
-    return machine_append_text(SAMBA_CONF, line, s->why);
 }
 
 static int add_account(struct standalone *s)
@@ -157,9 +134,9 @@ static int share_apply(struct standalone *s)
     const struct own_file share = share_file(s);
     int r;
 
-    if (!is_wanted(s))
+    if (!share_is_wanted(s))
         return 0;
-    r = include_share(s, &share);
+    r = samba_include(s, &share);
     if (r == 0 && share_needs_password(s))
         r = add_account(s);
     if (r == 0)

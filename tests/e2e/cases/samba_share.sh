@@ -30,9 +30,10 @@ chmod 755 "$CASE_DIR" "$WORK"
     echo "[global]"
     echo "map to guest = bad user" # as in Debian's smb.conf
     for dir in private\ dir ncalrpc\ dir {lock,state,cache,pid}\ directory; do echo "$dir = $WORK/samba"; done
+    printf '[homes]\nvalid users = %%S\n'
     sed "s|/mnt/videos|$MNT|; s|@media|root @daemon|; s|= media|= root|" "$ROOT/mount-examples/smb.conf"
     # The first share again, opened as its comment says.
-    sed "/^\[inbox]/,\$d; s|^\[videos]|[opened]|; s|guest ok = no|guest ok = yes|; /valid users =/d; s|/mnt/videos|$MNT|; s|@media|root|" \
+    sed "/map to guest =/d; /^\[inbox]/,\$d; s|^\[videos]|[opened]|; s|guest ok = no|guest ok = yes|; /valid users =/d; s|/mnt/videos|$MNT|; s|@media|root|" \
         "$ROOT/mount-examples/smb.conf"
     printf '[everything]\npath = %s\nread only = no\nadmin users = root\n' "$MNT"
 } >"$WORK/smb.conf"
@@ -54,6 +55,12 @@ film=$(make_video mkv small)
 set_clock 0
 mount_with_clock
 cp "$film" "$MNT/film.mkv"
+refute smb videos 'Anna Smith%her PIN' ls
+finds LOGON_FAILURE <"$WORK/said" # Only then does Windows ask for a password.
+refute smb daemon daemon%secret ls
+sed -i '/map to guest = never/d' "$WORK/smb.conf"
+kill -HUP "$server"
+await "$PATIENCE_S" smb opened guest% ls
 for stranger in % guest% bin%secret; do
     refute smb videos $stranger "get film.mkv got.mkv"
     finds 'tree connect failed: NT_STATUS_ACCESS_DENIED' <"$WORK/said"

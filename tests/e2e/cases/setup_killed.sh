@@ -43,7 +43,7 @@ at_least kills $kills 15
 nas_setup "${options[@]}"
 says 'nothing was changed'
 equal "lines in fstab" "$(nas grep -c ^UUID /etc/fstab)" 4
-equal "lines in smb.conf" "$(nas grep -c /etc/vstack /etc/samba/smb.conf)" 1
+equal "lines in smb.conf" "$(nas grep -c /etc/vstack /etc/samba/smb.conf)" 2
 equal library "$(nas_status '"\(.state) \(.nodes | length)"')" 'ok 3'
 equal "its top" "$(nas stat -c '%a %G' /mnt/videos)" '2775 media'
 nas test -e /var/lib/vstack/encrypted

@@ -41,11 +41,22 @@ equal "modes of the secrets" "$(nas stat -c %a /etc/vstack/{alert-url,passphrase
 refute nas sh -c "{ journalctl; ps ax; cat /etc/vstack/*.conf; } | grep -E 'secret-topi[c]|sesam[e]|hors[e]'"
 nas_smb videos2 'mkdir Trip; put /case/video Trip/first; rename Trip/first Trip/video; put /case/video other; del other'
 refute nas smbclient //127.0.0.1/videos2 -N -c ls
+says "use the address $LAN.1 "
+as_windows() { nas smbclient "//127.0.0.1/$1" -U 'Anna Smith%her PIN' -c ls 2>&1 || :; }
+as_windows videos2 | finds LOGON_FAILURE
+equal "NFS ACEs" "$(nas testparm -s --section-name global --parameter-name fruit:nfs_aces)" no
+nas install -d -o anna /home/anna
+refute nas_smb anna ls
+page_status() { nas curl -sk -o /dev/null -w '%{http_code}' -H "Host: $1:8080" https://127.0.0.1:8080/sign-in.html; }
+equal "a name that no router has given" "$(page_status nas.fritz.box)" 421
+nas sh -c 'echo "search fritz.box" >/etc/resolv.conf'
+equal "the names" "$(page_status nas.fritz.box) $(page_status nas.evil.example) $(page_status pc.fritz.box)" '200 421 421'
 nas sh -c 'umask 022; mkdir /mnt/videos/Shows'
 nas setpriv --reuid anna --regid anna --init-groups touch /mnt/videos/Shows/note
 nas systemctl start vstack-mirror@main
 nas cmp /case/video /mnt/mirror/Trip/video
-nas sh -c 'printf "[Service]\nExecStart=sleep infinity\n" >/etc/systemd/system/jellyfin.service; systemctl start jellyfin'
+nas sh -c 'printf "[Service]\nType=oneshot\nUser=daemon\nExecStart=touch /mnt/videos/Trip/video.srt\n" >/etc/systemd/system/jellyfin.service
+    systemctl start jellyfin'
 for property in Requires After; do nas systemctl show -P $property jellyfin | finds -w vstackfs.service; done
 
 echo "== a repetition changes nothing"
@@ -69,9 +80,24 @@ nas cat /etc/vstack/{smb,mount}.conf | cmp - "$WORK/edited"
 nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 05:00:00
 equal "findings of doctor" "$(setup_findings)" ''
 
+echo "== shares that the user adds for guests and for home directories work; a daemon for discovery is started"
+nas sh -ec 'cp /etc/samba/smb.conf /root/smb.conf
+    printf "[public]\npath = /srv\nguest ok = yes\n[homes]\nread only = no\n" >>/etc/samba/smb.conf
+    printf "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n" >/etc/systemd/system/wsdd2.service
+    systemctl mask avahi-daemon wsdd wsdd-server'
+setup_findings | finds ': Samba discovery$'
+nas_setup
+says 'net use .*videos2 /user:anna'
+as_windows public | finds disk1
+nas_smb anna ls
+nas systemctl is-active wsdd2
+refute grep 'apt install' "$WORK/out"
+nas cp /root/smb.conf /etc/samba
+
 echo "== the files of a released version are setup's own"
 nas tar -C /etc -xJ <"$ROOT/tests/released/d2145dba/setup.txz"
 nas_setup --mirror-hour 6
+as_windows public | finds LOGON_FAILURE
 says 'to /mnt/mirror, every day at 06:00'
 refute grep 'kept.*mirror' "$WORK/out"
 nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 06:00:00
