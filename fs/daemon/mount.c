@@ -17,6 +17,7 @@
 #include "fs/admin/support/command.h"
 #include "fs/daemon/mount_greet.h"
 #include "fs/daemon/mount_options.h"
+#include "fs/daemon/renumber.h"
 #include "fs/daemon/supervisor.h"
 #include "fs/daemon/worker.h"
 #include "fs/mount/fuse/ops.h"
@@ -323,8 +324,10 @@ static int mount_serve(struct mounting *m, int link)
 {
     VS_AUTO_FREE char *greeting = NULL;
     pthread_t helper;
-    int r = mount_session(m);
+    int r = renumber_if_requested(&m->fs, m->why);
 
+    if (r == 0)
+        r = mount_session(m);
     if (r < 0)
         return mount_refuse(m);
     if (m->tell_fd >= 0) { /* Only now; see on_mounted() in fs/daemon/supervisor.c. */

@@ -17,6 +17,7 @@
 #include "fs/daemon/link.h"
 #include "fs/daemon/machine_keeper.h"
 #include "fs/daemon/path_memo.h"
+#include "fs/daemon/renumber.h"
 #include "fs/daemon/supervisor.h"
 #include "fs/mount/fuse/loop.h"
 #include "fs/mount/fuse/ops.h"
@@ -99,6 +100,7 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     struct machine_keeper keeper;
     pthread_t thread;
 
+    renumber_translate_trash(fs);
     listener.fs = fs;
     listener.link = link;
     is_listening = vs_thread_start(&thread, listen_to_supervisor, &listener) == 0;

@@ -1,6 +1,8 @@
 /* trash_read: reads the attributes of NS_INO_TRASH. */
 #include "meta/client/trash_read.h"
 #include "common/base/err.h"
+#include "meta/client/renumbering.h"
+#include "meta/model/acl.h"
 #include "meta/model/record.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,6 +10,8 @@
 
 #define LOOKUP_COST   4  /* Looking up one record takes as long as scanning about so many. */
 #define STEP_TEXT_MAX 21 /* "+" and a number */
+
+static const struct renumberings *_Atomic renumberings;
 
 static int trash_read(struct meta_client *meta, const char *name, struct vs_buf *ret)
 {
@@ -132,6 +136,29 @@ static uint64_t next_wanted(const struct trash_scan *s, uint64_t seq)
     return s->next_wanted != NULL && seq < s->to ? s->next_wanted(s, seq) : seq;
 }
 
+void trash_read_translate(const struct renumberings *all)
+{
+    renumberings = all;
+}
+
+/* Callers also copy the encoded record, so that is translated, too. */
+static int visit_translated(struct trash_scan *s, struct trash_record *t, trash_scan_fn *fn)
+{
+    struct vs_buf encoded = { 0 };
+    uint8_t acl[ACL_BYTES_MAX];
+    int r;
+
+    if (!renumberings_translate(renumberings, t, acl))
+        return fn(s, t);
+    r = ns_record_encode(NS_T_TRASH_LOG, t, &encoded);
+    s->bytes = encoded.data;
+    s->len = encoded.len;
+    if (r == 0)
+        r = fn(s, t);
+    vs_buf_close(&encoded);
+    return r;
+}
+
 static int scan_page(const struct vs_buf *page, struct trash_scan *s, trash_scan_fn *fn)
 {
     struct vs_rd rd = vs_rd_init(page->data, page->len);
@@ -150,7 +177,8 @@ static int scan_page(const struct vs_buf *page, struct trash_scan *s, trash_scan
             continue;
         s->from = seq + 1;
         r = ns_record_decode(NS_T_TRASH_LOG, s->bytes, s->len, &t);
-        r = r < 0 ? r : fn(s, &t);
+        if (r == 0)
+            r = renumberings != NULL ? visit_translated(s, &t, fn) : fn(s, &t);
     }
     return r;
 }

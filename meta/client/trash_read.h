@@ -44,4 +44,9 @@ struct trash_scan {
 typedef int trash_scan_fn(struct trash_scan *s, const struct trash_record *t);
 int trash_log_scan(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn);
 
+/* From now on, the scans and trash_record_read() of this process give records today's user and
+ * group ids. `all` must stay as it is. */
+struct renumberings;
+void trash_read_translate(const struct renumberings *all);
+
 #endif

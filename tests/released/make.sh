@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -25,6 +25,7 @@
 # runs.tar.xz is a data directory that was rolled back, and whose nodes have both histories; its manifest is the tree after the merge.
 # locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
+# renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -210,6 +211,32 @@ make_acls() {
     await "$PATIENCE_S" stores_have_all
     vs_kill9
     pack acls
+}
+
+make_renumbered() {
+    local request='{"recovery":"%032x","trash_end":0,"users":[{"from":%d,"to":%d}],"groups":[{"from":%d,"to":%d}]}'
+    unset VSTACK_TRASH_DAYS
+    vs_mount
+    echo "a sentence" >"$MNT/note"
+    chown 1001:2001 "$MNT/note"
+    setfacl -m g:2001:r "$MNT/note"
+    sleep 1
+    echo "@$EPOCHREALTIME" >"$OUT/renumbered.since"
+    setfacl -b "$MNT/note"
+    chown 0:0 "$MNT/note"
+    install -d -o 1001 -g 2001 "$MNT/folder"
+    setfacl -m d:u:1001:r "$MNT/folder"
+    vs_umount
+    # shellcheck disable=SC2059
+    printf "$request" 1 1001 1002 2001 2002 >"$DATA/renumbering.json"
+    vs_mount
+    vs_umount
+    # shellcheck disable=SC2059
+    printf "$request" 2 1002 1003 2002 2003 >"$DATA/renumbering.json"
+    strace -f -o /dev/null -e trace=rename,renameat -P "$DATA/renumbering.plan.new" -P renumbering.plan.new -e inject=rename,renameat:signal=KILL "$VSTACKFS" -f --data "$DATA" "$MNT" || :
+    mv "$DATA"/renumbering.plan{.new,}
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - renumbered | xz -9 >"$OUT/renumbered.tar.xz"
 }
 
 make_crc64() {
@@ -437,7 +464,7 @@ make_damaged() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

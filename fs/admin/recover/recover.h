@@ -44,6 +44,7 @@ struct recover_meta {
     struct vs_buf missing_segments; /* ids that its salvage has not found; the owner closes it */
     struct lineage lineage;         /* the owner closes it */
     struct salvage_mark mark;
+    bool marks_owners;     /* set by the caller: `machine` is for setup (former_owners.h) */
     struct vs_buf machine; /* its MACHINE_RECORD_XATTR; the owner closes it */
 };
 

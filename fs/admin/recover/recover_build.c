@@ -267,7 +267,7 @@ static int sync_parent(const char *dir)
 static int install(struct recover *rec)
 {
     char path[CLI_PATH_BYTES];
-    struct recover_meta staged = { .id = rec->metas[0].id };
+    struct recover_meta staged = { .id = rec->metas[0].id, .marks_owners = !rec->is_cluster };
     int r;
 
     snprintf(staged.dir, sizeof(staged.dir), "%.2060s", staged_dir(&rec->metas[0], path));

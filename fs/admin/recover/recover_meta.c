@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/host/machine_record.h"
 #include "fs/admin/machines/survey.h"
+#include "fs/admin/recover/former_owners.h"
 #include "fs/admin/recover/recover.h"
 #include "fs/mount/start/read_only.h"
 #include "meta/acceptor/codec.h"
@@ -140,6 +141,9 @@ static int read_namespace(struct recover *rec, struct recover_meta *m, struct kv
         return r;
     m->may_lack_changes = history_may_lack_changes(ns) != 0;
     (void)kv_get(ns, machine.b, machine.len, &m->machine); /* Most libraries have none. */
+    r = m->marks_owners ? former_owners_mark(ns, &m->machine) : 0;
+    if (r < 0)
+        return r;
     m->library = state.cluster;
     m->is_encrypted = state.encrypted;
     m->has_files = state.files + state.symlinks + state.chunks + trash.files > 0 ||

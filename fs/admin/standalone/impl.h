@@ -3,17 +3,18 @@
 #define VS_FS_ADMIN_STANDALONE_IMPL_H
 
 #include "fs/admin/disks/list.h"
+#include "fs/admin/host/machine_record.h"
 #include "fs/admin/host/program.h"
+#include "fs/admin/host/share_record.h"
 #include "fs/admin/host/units.h"
 #include "fs/admin/standalone/own_file.h"
 #include "fs/admin/standalone/standalone.h"
 #include "fs/admin/support/question.h"
 
-#define STANDALONE_GROUP      "media"
+#define STANDALONE_GROUP      MACHINE_GROUP
 #define STANDALONE_WORD_BYTES 72
 #define MIRROR_SERVICE        "vstack-mirror@main"
 #define SAMBA_CONF            "/etc/samba/smb.conf"
-#define SHARE_FILE            "smb.conf" /* in /etc/vstack */
 #define PAGE_ANY_ADDRESS      "0.0.0.0"
 #define ANSWER_NONE           "none"
 #define ANSWER_UNCHANGED      "unchanged"
@@ -75,8 +76,9 @@ struct step {
     int (*apply)(struct standalone *s);
 };
 
-extern const struct step step_library, step_nodes, step_group, step_defaults, step_samba,
-    step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin, step_former;
+extern const struct step step_library, step_accounts, step_nodes, step_group, step_defaults,
+    step_samba, step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin,
+    step_former;
 
 /* ---- state.c ---- */
 
@@ -125,6 +127,17 @@ int standalone_print_result(const struct standalone *s);
 
 /* Read the record of the former machine, if there is one, and take the answers from it. */
 void former_load(struct standalone *s);
+/* Return a member of that record, or "". A word is also fit to be the name of an account. */
+const char *former_text(const struct vs_json *j, const char *name);
+const char *former_word(const struct vs_json *j, const char *name);
+void former_share_print_plan(const struct standalone *s);
+int former_share_restore(struct standalone *s);
+/* Return whether setup creates this user of the former machine if it is missing. */
+bool accounts_restore_user(const struct standalone *s, const char *name);
+/* Return whether an owner of files has another id than on the former machine, or will get one. */
+bool accounts_need_renumbering(const struct standalone *s);
+/* Return whether the next start of the mount has to renumber the files. */
+bool accounts_await_renumbering(const struct standalone *s);
 /* Set the forecast, the capacity and the scheme of a new library. */
 int library_forecast(struct standalone *s);
 /* Return the directory for the node of a mounted disk. */

@@ -1,9 +1,9 @@
-/* own_file: the checksum is in the file itself, so the two cannot disagree after a power cut. */
+/* own_file: see the header. */
 #include "fs/admin/standalone/own_file.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
-#include "common/base/crc.h"
 #include "common/os/text_file.h"
+#include "fs/admin/host/own_mark.h"
 #include "fs/admin/standalone/impl.h"
 #include <libgen.h>
 #include <stdarg.h>
@@ -11,8 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define FIRST_LINE   "# Written by vstackfs setup (%08x), which keeps this file once you edit it.\n"
-#define MARKED_BYTES (OWN_FILE_BYTES + sizeof(FIRST_LINE) + 8)
+#define MARKED_BYTES (OWN_MARK_BYTES + OWN_FILE_BYTES)
 
 enum file_state { FILE_DUE, FILE_CURRENT, FILE_EDITED };
 
@@ -30,17 +29,10 @@ struct own_file own_file_make(const char *name, const char *fmt, ...)
     return f;
 }
 
-static const char *with_first_line(const char *text, char ret[MARKED_BYTES])
-{
-    snprintf(ret, MARKED_BYTES, FIRST_LINE "%s", (unsigned)vs_crc32c(0, text, strlen(text)), text);
-    return ret;
-}
-
 static enum file_state state_of(const struct own_file *f)
 {
     VS_AUTO_FREE char *present = NULL;
-    char marked[MARKED_BYTES];
-    const char *newline;
+    const char *text;
     struct stat st;
     size_t len;
 
@@ -48,10 +40,10 @@ static enum file_state state_of(const struct own_file *f)
         return FILE_DUE;
     if (!S_ISREG(st.st_mode) || text_file_load(f->path, MARKED_BYTES, &present, &len) < 0)
         return FILE_EDITED;
-    newline = strchr(present, '\n');
-    if (newline == NULL || strcmp(present, with_first_line(newline + 1, marked)) != 0)
+    text = own_mark_skip(present);
+    if (text == NULL)
         return FILE_EDITED;
-    return strcmp(newline + 1, f->text) == 0 ? FILE_CURRENT : FILE_DUE;
+    return strcmp(text, f->text) == 0 ? FILE_CURRENT : FILE_DUE;
 }
 
 bool own_file_is_edited(const struct own_file *f)
@@ -66,13 +58,14 @@ bool own_file_is_due(const struct own_file *f)
 
 int own_file_save(const struct own_file *f, char why[VS_WHY_BYTES])
 {
-    char marked[MARKED_BYTES], parent[MACHINE_PATH_BYTES];
+    char mark[OWN_MARK_BYTES], marked[MARKED_BYTES], parent[MACHINE_PATH_BYTES];
 
     if (!own_file_is_due(f))
         return 0;
     memcpy(parent, f->path, sizeof(parent));
     (void)mkdir(dirname(parent), 0755); /* Saving reports an error. */
-    return machine_save_text(f->path, with_first_line(f->text, marked), 0644, why);
+    snprintf(marked, sizeof(marked), "%s%s", own_mark_make(f->text, mark), f->text);
+    return machine_save_text(f->path, marked, 0644, why);
 }
 
 void own_file_print_kept(const struct own_file *f)

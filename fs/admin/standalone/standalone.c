@@ -14,10 +14,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static const struct step *const steps[] = { &step_library,   &step_nodes,    &step_group,
-                                            &step_defaults,  &step_samba,    &step_share,
-                                            &step_discovery, &step_page,     &step_alerts,
-                                            &step_mirror,    &step_jellyfin, &step_former };
+static const struct step *const steps[] = { &step_library, &step_accounts,  &step_nodes,
+                                            &step_group,   &step_defaults,  &step_samba,
+                                            &step_share,   &step_discovery, &step_page,
+                                            &step_alerts,  &step_mirror,    &step_jellyfin,
+                                            &step_former };
 #define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
 
 /* ---- checks ---- */

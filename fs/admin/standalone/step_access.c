@@ -10,8 +10,6 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#define SHARED_MODE (S_ISGID | 0775)
-
 /* ---- the group ---- */
 
 bool group_has_member(const char *group_name, const char *user)
@@ -40,7 +38,7 @@ static void group_print_plan(const struct standalone *s)
                           s->answers.user[0] != '\0' ? ", with " : "", s->answers.user);
 }
 
-/* A recovered library belongs to a group of the previous installation, whose id is reused. */
+/* A library without a record of its accounts belongs to a former group, whose id is reused. */
 static int create_group(struct standalone *s)
 {
     char id[STANDALONE_WORD_BYTES];
@@ -102,7 +100,7 @@ static int share_directory(struct standalone *s, const char *name)
     snprintf(path, sizeof(path), "%s%s", s->mountpoint, name);
     if (group == NULL)
         return standalone_fail(s, "the group " STANDALONE_GROUP " does not exist");
-    if (chown(path, 0, group->gr_gid) < 0 || chmod(path, SHARED_MODE) < 0 ||
+    if (chown(path, 0, group->gr_gid) < 0 || chmod(path, MACHINE_SHARED_MODE) < 0 ||
         setxattr(path, "system.posix_acl_default", &acl, sizeof(acl), 0) < 0)
         return standalone_fail(s, "cannot give %s to the group: %s", path, strerror(errno));
     return 0;

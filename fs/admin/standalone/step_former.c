@@ -17,9 +17,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define RECORD_BYTES_MAX 65536
-#define LINE_LETTERS     CLUSTER_ID_LETTERS " /._+-:=,*~"
-#define HOURS_PER_DAY    24
+#define LINE_LETTERS  CLUSTER_ID_LETTERS " /._+-:=,*~"
+#define HOURS_PER_DAY 24
 
 #define FOR_EACH(item, s, list)                                                                    \
     for (const struct vs_json *(item) = vs_json_first(vs_json_get((s)->former, list));             \
@@ -31,7 +30,7 @@ static const char *record_path(const struct standalone *s, char ret[MACHINE_PATH
     return ret;
 }
 
-static const char *text_of(const struct vs_json *j, const char *name)
+const char *former_text(const struct vs_json *j, const char *name)
 {
     const char *text = vs_json_get_text(j, name);
 
@@ -41,12 +40,12 @@ static const char *text_of(const struct vs_json *j, const char *name)
 /* Return the member if it consists of these letters and fits any answer, and otherwise "". */
 static const char *checked_text(const struct vs_json *j, const char *name, const char *letters)
 {
-    const char *text = text_of(j, name);
+    const char *text = former_text(j, name);
 
     return text[strspn(text, letters)] == '\0' && strlen(text) < DISK_PATH_BYTES ? text : "";
 }
 
-static const char *word_of(const struct vs_json *j, const char *name)
+const char *former_word(const struct vs_json *j, const char *name)
 {
     const char *word = checked_text(j, name, CLUSTER_ID_LETTERS "._-");
 
@@ -64,7 +63,7 @@ static const char *path_of(const struct vs_json *j, const char *name)
 
 static bool is_option(const struct vs_json *option, const char *name)
 {
-    return strcmp(text_of(option, "name"), name) == 0;
+    return strcmp(former_text(option, "name"), name) == 0;
 }
 
 /* The library records its disks, and setup asks for the key and the address of the alerts. */
@@ -82,7 +81,7 @@ static bool is_chosen_again(const struct vs_json *option)
 
 static bool is_usable(const struct vs_json *option)
 {
-    const char *value = text_of(option, "value");
+    const char *value = former_text(option, "value");
     char users[MACHINE_PATH_BYTES], page[MACHINE_PATH_BYTES];
     const bool is_made_by_setup = strcmp(value, machine_config_path(users, "web-users")) == 0 ||
                                   strcmp(value, machine_config_path(page, "page")) == 0;
@@ -94,7 +93,7 @@ static bool is_usable(const struct vs_json *option)
 
 static bool is_web_option(const struct vs_json *option)
 {
-    return strncmp(text_of(option, "name"), "--web", strlen("--web")) == 0;
+    return strncmp(former_text(option, "name"), "--web", strlen("--web")) == 0;
 }
 
 /* Without its certificate or its users, the page would be less protected than before. An omitted
@@ -124,7 +123,7 @@ static void append(char words[UNIT_VALUE_BYTES], const char *word)
 static bool is_due_again(const struct standalone *s, const char *bare_name)
 {
     FOR_EACH (option, s, "options") {
-        const char *name = text_of(option, "name");
+        const char *name = former_text(option, "name");
 
         if (strcmp(name + strspn(name, "-"), bare_name) == 0)
             return !is_restored(s, option);
@@ -140,8 +139,8 @@ static void options_adopt(struct standalone *s)
     FOR_EACH (option, s, "options") {
         if (!is_restored(s, option))
             continue;
-        append(s->former_options, text_of(option, "name"));
-        append(s->former_options, text_of(option, "value"));
+        append(s->former_options, former_text(option, "name"));
+        append(s->former_options, former_text(option, "value"));
     }
     snprintf(added, sizeof(added), "%s",
              checked_text(s->former, "setup_added", CLUSTER_ID_LETTERS " "));
@@ -155,14 +154,15 @@ static void options_adopt(struct standalone *s)
 static void answers_adopt(struct standalone *s)
 {
     const char *mountpoint = path_of(s->former, "mountpoint");
-    const char *mirror = path_of(s->former, "mirror"), *hour = word_of(s->former, "mirror_hour");
+    const char *mirror = path_of(s->former, "mirror"),
+               *hour = former_word(s->former, "mirror_hour");
     const bool has_own_mountpoint = s->args->rest_count > 0 || s->args->mount != NULL;
     struct answers *a = &s->answers;
 
     if (mountpoint[0] != '\0' && !has_own_mountpoint)
         snprintf(s->mountpoint, sizeof(s->mountpoint), "%s", mountpoint);
-    snprintf(a->user, sizeof(a->user), "%s", word_of(s->former, "user"));
-    snprintf(a->share, sizeof(a->share), "%s", word_of(s->former, "share"));
+    snprintf(a->user, sizeof(a->user), "%s", former_word(s->former, "user"));
+    snprintf(a->share, sizeof(a->share), "%s", former_word(s->former, "share"));
     if (hour[0] != '\0')
         a->mirror_hour = (unsigned)(strtoul(hour, NULL, 10) % HOURS_PER_DAY);
     /* An empty directory may be the mount point of a missing disk. */
@@ -177,7 +177,8 @@ void former_load(struct standalone *s)
     char path[MACHINE_PATH_BYTES], options[UNIT_VALUE_BYTES];
     size_t len;
 
-    if (!s->has_library || text_file_load(record_path(s, path), RECORD_BYTES_MAX, &text, &len) < 0)
+    if (!s->has_library ||
+        text_file_load(record_path(s, path), MACHINE_RECORD_BYTES_MAX, &text, &len) < 0)
         return;
     if (vs_json_parse(text, len, &s->former) < 0)
         return;
@@ -194,16 +195,17 @@ void former_load(struct standalone *s)
 /* The mirror of setup has its own step, and only the user's edits are restored here. */
 static bool is_mirror_of_setup(const struct standalone *s, const struct vs_json *mirror)
 {
-    return strcmp(text_of(mirror, "name"), "main") == 0 && text_of(s->former, "mirror")[0] != '\0';
+    return strcmp(former_text(mirror, "name"), "main") == 0 &&
+           former_text(s->former, "mirror")[0] != '\0';
 }
 
 static bool is_mirror_usable(const struct standalone *s, const struct vs_json *mirror)
 {
-    const char *options = text_of(mirror, "options");
+    const char *options = former_text(mirror, "options");
 
     if (is_mirror_of_setup(s, mirror) && strcmp(path_of(mirror, "dest"), s->answers.mirror) != 0)
         return false;
-    return word_of(mirror, "name")[0] != '\0' && path_of(mirror, "source")[0] != '\0' &&
+    return former_word(mirror, "name")[0] != '\0' && path_of(mirror, "source")[0] != '\0' &&
            path_of(mirror, "dest")[0] != '\0' &&
            strcmp(checked_text(mirror, "options", LINE_LETTERS), options) == 0;
 }
@@ -221,8 +223,8 @@ static int file_create(struct standalone *s, char path[MACHINE_PATH_BYTES], cons
 
 static int mirror_write(struct standalone *s, const struct vs_json *mirror)
 {
-    const char *name = word_of(mirror, "name"), *source = path_of(mirror, "source");
-    const char *options = text_of(mirror, "options");
+    const char *name = former_word(mirror, "name"), *source = path_of(mirror, "source");
+    const char *options = former_text(mirror, "options");
     const char *calendar = checked_text(mirror, "calendar", LINE_LETTERS);
     const bool is_of_setup = is_mirror_of_setup(s, mirror);
     char path[MACHINE_PATH_BYTES], text[4 * DISK_PATH_BYTES], usual[STANDALONE_WORD_BYTES];
@@ -234,7 +236,7 @@ static int mirror_write(struct standalone *s, const struct vs_json *mirror)
     if (!is_of_setup || options[0] != '\0' || strcmp(source, path_of(s->former, "mountpoint")) != 0)
         r = file_create(s, path, text);
     snprintf(usual, sizeof(usual), "*-*-* %02lu:00",
-             strtoul(word_of(s->former, "mirror_hour"), NULL, 10));
+             strtoul(former_word(s->former, "mirror_hour"), NULL, 10));
     if (r < 0 || calendar[0] == '\0' || (is_of_setup && strcmp(calendar, usual) == 0))
         return r;
     snprintf(text, sizeof(text), "[Timer]\nOnCalendar=\nOnCalendar=%s\n", calendar);
@@ -245,12 +247,13 @@ static int mirror_write(struct standalone *s, const struct vs_json *mirror)
 /* ---- the users of the page ---- */
 
 /* Without its Unix user, a user would get the permissions of the web server. */
-static bool is_user_usable(const struct vs_json *user)
+static bool is_user_usable(const struct standalone *s, const struct vs_json *user)
 {
-    const char *unix_user = text_of(user, "unix_user");
+    const char *unix_user = former_text(user, "unix_user");
 
-    return user_role_parse(text_of(user, "role")) != 0 &&
-           (unix_user[0] == '\0' || getpwnam(unix_user) != NULL);
+    return user_role_parse(former_text(user, "role")) != 0 &&
+           (unix_user[0] == '\0' || getpwnam(unix_user) != NULL ||
+            accounts_restore_user(s, unix_user));
 }
 
 static int users_add(struct users *users, void *arg, char why[VS_WHY_BYTES])
@@ -259,16 +262,16 @@ static int users_add(struct users *users, void *arg, char why[VS_WHY_BYTES])
     int r = 0;
 
     FOR_EACH (user, s, "web_users") {
-        const char *name = text_of(user, "name"), *unix_user = text_of(user, "unix_user");
+        const char *name = former_text(user, "name"), *unix_user = former_text(user, "unix_user");
         char password[VS_ID_TEXT_BYTES]; /* Nobody gets to know it. */
         struct vs_id secret;
 
-        if (r < 0 || !is_user_usable(user))
+        if (r < 0 || !is_user_usable(s, user))
             continue;
         vs_rand_system(&secret, sizeof(secret));
         vs_id_to_text(&secret, password);
         if (users_find(users, name) == NULL)
-            r = users_set(users, name, user_role_parse(text_of(user, "role")), password, why);
+            r = users_set(users, name, user_role_parse(former_text(user, "role")), password, why);
         if (r == 0 && unix_user[0] != '\0' && users_find(users, name)->unix_user[0] == '\0')
             r = users_set_unix_user(users, name, unix_user, why);
     }
@@ -295,22 +298,24 @@ static void former_print_plan(const struct standalone *s)
         print_item("options", s->former_options, "");
     FOR_EACH (option, s, "options")
         if (!is_chosen_again(option) && !is_restored(s, option))
-            print_item("option", text_of(option, "name"), missing);
+            print_item("option", former_text(option, "name"), missing);
     FOR_EACH (mirror, s, "mirrors")
         if (!is_mirror_of_setup(s, mirror) || !is_mirror_usable(s, mirror))
-            print_item("mirror to", text_of(mirror, "dest"),
+            print_item("mirror to", former_text(mirror, "dest"),
                        is_mirror_usable(s, mirror) ? "" : missing);
+    former_share_print_plan(s);
     FOR_EACH (user, s, "web_users")
-        if (strcmp(text_of(user, "name"), s->answers.user) != 0)
-            print_item("web user", text_of(user, "name"),
-                       is_user_usable(user) ? ", who needs a new password: vstackfs web-user add"
-                                            : " is not restored, because its Unix user is missing");
+        if (strcmp(former_text(user, "name"), s->answers.user) != 0)
+            print_item("web user", former_text(user, "name"),
+                       is_user_usable(s, user)
+                           ? ", who needs a new password: vstackfs web-user add"
+                           : " is not restored, because its Unix user is missing");
 }
 
 static int former_prepare(struct standalone *s)
 {
     char users[MACHINE_PATH_BYTES];
-    int r = 0;
+    int r = former_share_restore(s);
 
     FOR_EACH (mirror, s, "mirrors")
         if (r == 0 && is_mirror_usable(s, mirror))
@@ -328,7 +333,7 @@ static int former_apply(struct standalone *s)
     FOR_EACH (mirror, s, "mirrors") {
         if (is_mirror_of_setup(s, mirror) || !is_mirror_usable(s, mirror))
             continue;
-        snprintf(timer, sizeof(timer), "vstack-mirror@%s.timer", word_of(mirror, "name"));
+        snprintf(timer, sizeof(timer), "vstack-mirror@%s.timer", former_word(mirror, "name"));
         if (unit_control("enable", "--now", timer, s->why) < 0)
             return -EIO;
     }

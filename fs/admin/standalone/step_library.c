@@ -110,7 +110,7 @@ static bool library_differs(const struct standalone *s)
 {
     char why[VS_WHY_BYTES];
 
-    if (!s->has_library || mount_settings_differ(s))
+    if (!s->has_library || mount_settings_differ(s) || accounts_need_renumbering(s))
         return true;
     return unit_control("is-enabled", NULL, MOUNT_UNIT, why) < 0 ||
            unit_control("is-active", NULL, MOUNT_UNIT, why) < 0;
@@ -187,6 +187,8 @@ static int library_apply(struct standalone *s)
 
     if (!s->has_library || s->key_file[0] != '\0')
         r = mount_briefly(s);
+    else if (accounts_await_renumbering(s))
+        (void)mount_briefly(s); /* It has no time limit. If it fails, the unit tries. */
     if (r == 0 && s->secrets.passphrase[0] != '\0')
         r = machine_save_text(s->key_file, s->secrets.passphrase, 0600, s->why);
     if (r == 0)

@@ -9,7 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SERVER_FILE "smb-server.conf"
+#define SERVER_FILE    "smb-server.conf"
+#define GUESTS_SETTING "\tguest ok = Yes" /* as testparm prints it */
 
 /* mount-examples/smb.conf explains these settings. */
 #define NO_GUESTS_TEXT   "    map to guest = never\n"
@@ -57,9 +58,18 @@ static bool has_guest_usershare(void)
     return has_guests;
 }
 
+/* A share that is restored from a former machine is not included yet. */
 static bool has_guest_share(const char *config)
 {
-    return strstr(config, "\tguest ok = Yes") != NULL || has_guest_usershare();
+    char path[MACHINE_PATH_BYTES], why[VS_WHY_BYTES];
+    VS_AUTO_FREE char *own = NULL;
+
+    if (strstr(config, GUESTS_SETTING) != NULL || has_guest_usershare())
+        return true;
+    if (samba_includes(machine_config_path(path, SHARE_FILE)))
+        return false;
+    return program_run(PROGRAM_ARGV("testparm", "-s", path), NULL, &own, why) == 0 &&
+           strstr(own, GUESTS_SETTING) != NULL;
 }
 
 /* Return whether Samba has an account that was not made for the library. */

@@ -133,6 +133,13 @@ equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
 echo "== a new system disk gets the library back with its settings, and no second one"
 nas sed -i "s|^OPTIONS=\"\?|&-o write-buffer=77M,key-file=/root/lost,alert-command=/root/token-4711 |" /etc/vstack/mount.conf
 echo 'secret of ben' | nas vstackfs web-user add ben --role upload
+nas sh -ec 'useradd -u 4001 -G media ben; useradd -u 4002 carl; useradd -u 4003 -G media,adm dora; useradd -u 4004 idle
+    cd /mnt/videos/Shows
+    for user in ben carl; do install -m 600 -o $user -g $user /dev/null of-$user; done
+    install -m 600 -g adm /dev/null of-root
+    setfacl -m u:dora:r of-root
+    printf "[shows]\npath = /mnt/videos/Shows\nvalid users = anna\npreexec = /root/token-4711\n[etc]\npath = /etc\n" >>/etc/vstack/smb.conf'
+media_id=$(nas stat -c %g /mnt/videos)
 nas sh -c 'printf "SOURCE=/mnt/videos/Trip\nDEST=/srv/disk3\n" >/etc/vstack/mirror-trip.conf
     mkdir /etc/systemd/system/vstack-mirror@trip.timer.d
     printf "[Timer]\nOnCalendar=\nOnCalendar=2099-*-* 04:30\n" >/etc/systemd/system/vstack-mirror@trip.timer.d/own.conf
@@ -152,14 +159,29 @@ equal "the blank disk" "$(changes_of i)" "$before"
 echo 'open sesame' | nas vstackfs recover --yes --key-file -
 refute nas grep -e token-4711 -e scrypt /var/lib/vstack/former-machine.json
 nas sh -c 'printf "[videos2]\npath = /srv\n" >>/etc/samba/smb.conf' # The former name of the share is taken here.
+nas sh -ec "groupadd -g $media_id eve; useradd -g eve eve; useradd -u 4002 ben; useradd -u 4001 carl"
 unlock() {
     nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=Passphrase "key=$1\n" see=alerts 'key=none\n' \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n'
 }
 exits 1 unlock 'open barley'
+says "the files of group media get its new id; $media_id is taken by eve"
+says 'the files of user ben get its new id; 4001 is taken by carl'
+says 'user dora is created'
+says "'preexec' of .shows. is not restored"
+says '.etc. is not restored'
 refute nas grep -r barley /etc/vstack
 exits 1 unlock 'open sesame'
 says 'option --alert-command is not restored'
+equal owners "$(nas stat -c %U:%G /mnt/videos{,/Trip/video,/Shows/of-ben,/Shows/of-carl} | xargs)" 'root:media anna:media ben:ben carl:carl'
+refute nas setpriv --reuid eve --regid eve --init-groups touch /mnt/videos/Trip/video
+nas setpriv --reuid ben --regid ben --init-groups touch /mnt/videos/Trip/video
+equal "a user who was missing" "$(nas id -u dora) $(nas id -Gn dora)" '4003 dora media'
+nas getfacl -p /mnt/videos/Shows/of-root | finds user:dora:r
+refute nas id idle
+equal "an edit of the share" "$(nas testparm -s --section-name videos3 --parameter-name 'hosts allow')" 127.
+nas_smb shows ls | finds of-ben
+refute nas_smb etc ls
 nas grep -- '--write-buffer 77M' /etc/vstack/mount.conf
 refute nas grep /root/lost /etc/vstack/mount.conf
 nas vstackfs web-user list | finds 'upload *ben'
