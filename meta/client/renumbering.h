@@ -5,7 +5,7 @@
  * its renumberings, and older records are translated when they are read. docs/FORMAT.md has the
  * JSON.
  *
- * Pure. */
+ * Threads: any. */
 #ifndef VS_META_CLIENT_RENUMBERING_H
 #define VS_META_CLIENT_RENUMBERING_H
 

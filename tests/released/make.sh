@@ -215,8 +215,7 @@ make_acls() {
 
 make_renumbered() {
     local request='{"recovery":"%032x","trash_end":0,"users":[{"from":%d,"to":%d}],"groups":[{"from":%d,"to":%d}]}'
-    unset VSTACK_TRASH_DAYS
-    vs_mount
+    VSTACK_TRASH_DAYS=3650 vs_mount
     echo "a sentence" >"$MNT/note"
     chown 1001:2001 "$MNT/note"
     setfacl -m g:2001:r "$MNT/note"
@@ -233,7 +232,8 @@ make_renumbered() {
     vs_umount
     # shellcheck disable=SC2059
     printf "$request" 2 1002 1003 2002 2003 >"$DATA/renumbering.json"
-    strace -f -o /dev/null -e trace=rename,renameat -P "$DATA/renumbering.plan.new" -P renumbering.plan.new -e inject=rename,renameat:signal=KILL "$VSTACKFS" -f --data "$DATA" "$MNT" || :
+    strace -f -o /dev/null -P "$DATA/renumbering.plan.new" -e inject=fsync,fdatasync:signal=KILL \
+        "$VSTACKFS" -f --data "$DATA" "$MNT" || :
     mv "$DATA"/renumbering.plan{.new,}
     rm -f "$DATA"/meta/reserve.*
     tar -C "$CASE_DIR" --sort=name --sparse -cf - renumbered | xz -9 >"$OUT/renumbered.tar.xz"

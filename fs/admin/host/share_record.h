@@ -1,7 +1,8 @@
 /* share_record: the user's version of the share's file, for fs/admin/host/machine_record.h.
  *
  * Samba runs commands and loads modules as root, and a command may contain a secret. So only
- * settings that are known to be harmless have their value recorded, and are restored. Pure. */
+ * settings that are known to be harmless have their value recorded, and are restored. Threads: any.
+ */
 #ifndef VS_FS_ADMIN_HOST_SHARE_RECORD_H
 #define VS_FS_ADMIN_HOST_SHARE_RECORD_H
 

@@ -93,3 +93,13 @@ mount_with_clock
 equal "the owner reads" "$(as 4001 cat "$snapshot/private")" private
 refute as 4002 cat "$snapshot/private"
 vs_umount
+
+echo "== a released library that was renumbered once carries out its plan for a second time"
+released=$ROOT/tests/released/5f2d11db/renumbered
+tar -C "$CASE_DIR" -xJf "$released.tar.xz"
+DATA=$CASE_DIR/renumbered
+vs_mount
+vs undo --permissions --since "$(<"$released.since")" "$MNT/note"
+equal owners "$(stat -c %u:%g "$MNT"/{note,folder} | xargs)" '1003:2003 1003:2003'
+equal "named entries" "$(getfacl -np "$MNT"/{note,folder} | grep -E ':[0-9]+:' | xargs)" 'group:2003:r-- default:user:1003:r--'
+vs_umount

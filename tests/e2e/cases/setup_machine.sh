@@ -133,6 +133,7 @@ equal "process of the mount" "$(nas systemctl show -P MainPID vstackfs)" "$pid"
 echo "== a new system disk gets the library back with its settings, and no second one"
 nas sed -i "s|^OPTIONS=\"\?|&-o write-buffer=77M,key-file=/root/lost,alert-command=/root/token-4711 |" /etc/vstack/mount.conf
 echo 'secret of ben' | nas vstackfs web-user add ben --role upload
+# shellcheck disable=SC2016  # for the shell inside
 nas sh -ec 'useradd -u 4001 -G media ben; useradd -u 4002 carl; useradd -u 4003 -G media,adm dora; useradd -u 4004 idle
     cd /mnt/videos/Shows
     for user in ben carl; do install -m 600 -o $user -g $user /dev/null of-$user; done
@@ -160,6 +161,12 @@ echo 'open sesame' | nas vstackfs recover --yes --key-file -
 refute nas grep -e token-4711 -e scrypt /var/lib/vstack/former-machine.json
 nas sh -c 'printf "[videos2]\npath = /srv\n" >>/etc/samba/smb.conf' # The former name of the share is taken here.
 nas sh -ec "groupadd -g $media_id eve; useradd -g eve eve; useradd -u 4002 ben; useradd -u 4001 carl"
+nas mv /var/lib/vstack/former-machine.json /root
+nas tee /var/lib/vstack/former-machine.json <"$ROOT/tests/released/5f2d11db/former-machine.json" >/dev/null
+nas_setup --dry-run --key-file /case/password # A dry run does not try the key.
+says 'the files of user ben get its new id; 4001 is taken by carl'
+says 'former +share shows'
+nas mv /root/former-machine.json /var/lib/vstack
 unlock() {
     nas_dialog 'see=to add' 'key=\n' 'see=nightly mirror' 'key=\n' see=Passphrase "key=$1\n" see=alerts 'key=none\n' \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n'
