@@ -141,6 +141,14 @@ static int detach_writers(const struct stat *file)
     return r;
 }
 
+/* An unreadable file may be RocksDB's own, whose writes must reach the disk or fail. */
+static bool is_readable_and_foreign(int dir_fd, const char *name, own_file_fn *is_own)
+{
+    VS_AUTO_FD int fd = openat(dir_fd, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+
+    return fd >= 0 && is_own(name, fd) == 0;
+}
+
 static int keep_if_foreign(int dir_fd, const char *name, const struct stat *st, int parent_fd)
 {
     own_file_fn *is_own = recognizer_of(name);
@@ -152,7 +160,7 @@ static int keep_if_foreign(int dir_fd, const char *name, const struct stat *st, 
     r = foreign_file_check(dir_fd, name, is_own);
     if (r <= 0)
         return r;
-    r = detach_writers(st);
+    r = is_readable_and_foreign(dir_fd, name, is_own) ? detach_writers(st) : 0;
     if (r == 0)
         r = foreign_file_link(dir_fd, name, parent_fd);
     return r == -ENOENT ? 0 : r;
