@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -26,6 +26,7 @@
 # locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
+# sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -237,6 +238,20 @@ make_renumbered() {
     mv "$DATA"/renumbering.plan{.new,}
     rm -f "$DATA"/meta/reserve.*
     tar -C "$CASE_DIR" --sort=name --sparse -cf - renumbered | xz -9 >"$OUT/renumbered.tar.xz"
+}
+
+make_sealed() {
+    VSTACK_TRASH_DAYS=3650 vs_mount
+    echo before >"$MNT/video.part"
+    basename "$(realpath "$MNT/.vstack/snapshots/now")" >"$OUT/sealed.snapshot"
+    echo after >"$MNT/video.part"
+    mv "$MNT/video.part" "$MNT/video"
+    echo later >"$MNT/later.part"
+    chmod 700 "$MNT"
+    await "$PATIENCE_S" stores_have_all
+    vs_kill9
+    rm -f "$DATA"/meta/reserve.*
+    pack sealed
 }
 
 make_crc64() {
@@ -464,7 +479,7 @@ make_damaged() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

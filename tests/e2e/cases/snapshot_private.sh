@@ -91,3 +91,13 @@ refute as_nobody ls "$old"
 vs undo --permissions --since "$since" "$MNT"
 equal "the top directory after an undo" "$(attributes "$MNT")" "$before"
 cd /
+
+echo "== such a snapshot of an earlier version"
+vs_umount
+sample=$ROOT/tests/released/e70bec87
+tar -xf "$sample/sealed.tar.xz" -C "$CASE_DIR"
+DATA=$CASE_DIR/sealed
+vs_mount
+old=$MNT/.vstack/snapshots/$(cat "$sample/sealed.snapshot")
+equal "its files" "$(ls "$old") $(cat "$old/video.part")" "video.part before"
+equal "the modes of its top directory and the library's" "$(stat -c %a "$old" "$MNT" | xargs)" "755 700"
