@@ -19,7 +19,7 @@
 #define MAGIC_BYTES            4
 #define VERSION_HIGH_BYTE_AT   5
 #define RECORD_OFFSET_AT       40    /* where a record header has its own offset */
-#define READ_AHEAD_BYTES       65536 /* covers what the kernel caches for a read of the first block */
+#define READ_AHEAD_BYTES       65536 /* covers what a read of the first block caches */
 /* A payload has at most 16 MiB, and a delete leaves its header, so this covers several. */
 #define RECORD_SEARCH_BYTES    (64u << 20)
 #define RECORD_SEARCH_FAILURES 8 /* Each unreadable block may take seconds. */

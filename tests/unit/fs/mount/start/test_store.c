@@ -173,7 +173,7 @@ static void a_store_that_was_never_used_can_be_unmade(void **state)
     assert_int_equal(unformat(r, "store", 1), -ENOTEMPTY);
     assert_int_equal(open_status(r, &node, "store", ""), 0);
     format(r, "fresh", 1);
-    data_rig_write(r, "fresh/store.id.tmp", "half"); /* a format that was begun again */
+    data_rig_write(r, "fresh/store.id.tmp", "VSID"); /* a format that was begun again */
     assert_int_equal(unformat(r, "fresh", 1), 0);
     assert_int_equal(data_rig_print(r, "fresh"), empty);
     format(r, "mine", 1);
