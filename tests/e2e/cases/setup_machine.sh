@@ -163,7 +163,8 @@ nas sh -c 'printf "[videos2]\npath = /srv\n" >>/etc/samba/smb.conf' # The former
 nas sh -ec "groupadd -g $media_id eve; useradd -g eve eve; useradd -u 4002 ben; useradd -u 4001 carl"
 nas mv /var/lib/vstack/former-machine.json /root
 nas tee /var/lib/vstack/former-machine.json <"$ROOT/tests/released/5f2d11db/former-machine.json" >/dev/null
-nas_setup --dry-run --key-file /case/password # A dry run does not try the key.
+nas install -m 600 /case/password /root/any-key
+nas_setup --dry-run --key-file /root/any-key # A dry run does not try the key.
 says 'the files of user ben get its new id; 4001 is taken by carl'
 says 'former +share shows'
 nas mv /root/former-machine.json /var/lib/vstack
