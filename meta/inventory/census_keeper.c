@@ -35,7 +35,7 @@ static void view_take(struct census_view *v, struct store_set *stores,
 {
     v->source = sums != NULL ? (uint64_t)sums->pid << 32 | sums->inc : 0;
     v->hardware = v->contents = 0;
-    v->has_unheard = false;
+    v->has_unheard = stores->count == 0;
     for (unsigned n = 0; sums != NULL && n <= NODES_MAX; n++)
         digest_add(&v->contents, sums->node[n].named.digest);
     for (unsigned i = 0; i < stores->count; i++) {

@@ -12,7 +12,7 @@ struct census_view {
     uint64_t source;   /* the acceptor that has the sums */
     uint64_t hardware; /* digest of which nodes are up, and of their disks and machines */
     uint64_t contents; /* digest of what is stored */
-    bool has_unheard;  /* a node of the library is STORE_UNHEARD */
+    bool has_unheard;  /* a node of the library is STORE_UNHEARD, or none is known yet */
     struct store_held held[NODES_MAX + 1]; /* by node number; `run` is 0 if unknown */
 };
 

@@ -91,7 +91,7 @@ static void survey_record(struct census_survey *s)
     const struct census_view *view = &s->look.view;
 
     VS_ASSERT(s->is_complete && !s->tally.is_void);
-    if (s->walk.listener == NULL &&
+    if (s->walk.listener == NULL && !view->has_unheard &&
         (!k->surveyed.is_valid || k->surveyed.hardware != view->hardware))
         vs_info("survey: %llu chunks were checked: %llu degraded, %llu lost",
                 (unsigned long long)s->tally.census.chunks,
