@@ -23,6 +23,7 @@ check_restarts() {
     mkdir "$MNT/files"
     split -a 6 -b $((2000000 / ${FILES:-40})) "$WORK/bytes" "$MNT/files/"
     echo video >"$MNT/0"
+    run_workers # A new leader records the disks. If the mount has stopped by then, their effects are lost.
     await "$PATIENCE_S" log_is_written
     $2
     before=$(written_bytes) snapshot=$(snapshot_time)
