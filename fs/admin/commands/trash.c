@@ -140,7 +140,7 @@ static void print_change_list(const struct vs_json *j)
             cli_print_escaped(cli_text(c, "from"));
             fputs(" -> ", stdout);
         }
-        cli_print_escaped(cli_text(c, "path")[0] != '\0' ? cli_text(c, "path") : ".");
+        cli_print_escaped(cli_text(c, "path"));
         printf("%s%s\n", has_failed ? ": " : "", has_failed ? cli_text(c, "error") : "");
     }
 }

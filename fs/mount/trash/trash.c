@@ -176,7 +176,10 @@ static void actions_json(const struct plan *p, struct vs_json *response)
             continue;
         j = vs_json_object();
         vs_json_set_text(j, "action", words[a->is_copy ? ACTION_EXTRACT : a->kind]);
-        path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
+        if (a->ino == NS_INO_ROOT)
+            vs_json_set_text(j, "path", ".");
+        else
+            path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
         if (a->kind == ACTION_MOVE && !a->is_copy)
             path_json(j, "from", &a->from);
         if (p->q->verb == TRASH_RESTORE && has_new_path(p, a))

@@ -88,7 +88,7 @@ chmod 711 "$MNT"
 equal "the top directory of the snapshot" "$(attributes "$old")" "$before"
 equal "its time" "$(stat -c %y "$old")" "$modified"
 refute as_nobody ls "$old"
-vs undo --permissions --since "$since" "$MNT"
+vs undo --permissions --since "$since" "$MNT" | finds '^attributes \.$'
 equal "the top directory after an undo" "$(attributes "$MNT")" "$before"
 cd /
 
