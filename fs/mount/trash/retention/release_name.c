@@ -36,7 +36,7 @@ static size_t skip_number(struct text t, size_t at, int prefix)
     return end > at + 1 ? end : 0;
 }
 
-/* Return the length of the part that identifies the episode or film, or 0. */
+/* Return the length of the part that identifies the episode or movie, or 0. */
 static size_t identifying_bytes(struct text t)
 {
     size_t year_end = 0;

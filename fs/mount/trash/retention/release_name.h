@@ -1,6 +1,6 @@
-/* release_name: says whether two names are those of releases of one episode or film.
+/* release_name: says whether two names are those of releases of one episode or movie.
  *
- * A name identifies its episode up to a marker such as S01E02, or else its film up to a year in
+ * A name identifies its episode up to a marker such as S01E02, or else its movie up to a year in
  * parentheses, as Sonarr and Radarr write them. Case and punctuation do not matter.
  *
  * Pure. Names need no NUL. */

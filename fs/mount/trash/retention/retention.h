@@ -5,7 +5,7 @@
  *   struct retention_item    for each file or version in the trash. Unless it is held, it is in
  *                            the queue of its class, which is sorted by `since_s`.
  *   struct retention_ledger  one for the nodes, and one for the small files in the metadata. Each
- *                            has its own queues, and is told of each change to their items.
+ *                            has its own queues, and counts each change to their items.
  *   struct retention_stock   for the library, and for each top folder with a loss in 30 days
  *   struct retention_flow    for each folder that has received a file in 31 days
  *

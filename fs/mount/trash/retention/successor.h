@@ -5,7 +5,7 @@
  *   1. a file that has had its name since; of several, the least damaged
  *   2. a video of the same stem and duration: a.mp4 for a.mkv
  *   3. a damaged file of the same stem (a.mp4, a.mkv.locked), or an opaque one of the same size
- *   4. a video of the same duration that is named as the same episode or film (release_name.h)
+ *   4. a video of the same duration that is named as the same episode or movie (release_name.h)
  *
  * The duration alone is no evidence: all episodes of a series have about the same.
  *
