@@ -91,9 +91,6 @@ ROOMS += fs/mount/jobs
 # Keeping the trash: expiry, space, holds and their alarms, and the points of snapshots
 ROOMS += fs/mount/trash/keeper
 
-# Pure: what the trash purges, holds and reports. Only its simulation uses it so far
-ROOMS += fs/mount/trash/retention
-
 # The snapshots and the log of the metadata on the nodes
 ROOMS += fs/mount/metadata_log
 
@@ -171,6 +168,9 @@ ROOMS += meta/history
 
 # The data model: entries, records, manifests, placements, health and views
 ROOMS += meta/model
+
+# Pure: what the trash purges, holds and reports
+ROOMS += meta/retention
 
 # Ordered key-value stores and their dump format
 ROOMS += meta/kv

@@ -1,9 +1,9 @@
-/* keeper: the caller that fs/mount/trash/retention/retention.h describes. It decides nothing. */
+/* keeper: the caller that meta/retention/retention.h describes. It decides nothing. */
 #include "tests/retention/world.h"
 
 #include "common/base/assert.h"
-#include "fs/mount/trash/retention/purge.h"
-#include "fs/mount/trash/retention/report.h"
+#include "meta/retention/purge.h"
+#include "meta/retention/report.h"
 
 #define CANDIDATES_MAX 512
 #define VERSIONS_MAX   4

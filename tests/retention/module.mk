@@ -7,7 +7,7 @@ sim-retention: $(BUILD)/sim-retention ## simulated years of the trash's retentio
 	@$< $(SEED) $(INCIDENT) && $< --mutants
 
 $(BUILD)/sim-retention: $(call objects,$(RETENTION_SIM_SRCS) tests/retention/matrix_main.c) \
-    $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(fs/mount/trash/retention_SRCS)) $(call archives,common/base)
+    $(patsubst %.c,$(BUILD)/obj/mutants/%.o,$(meta/retention_SRCS)) $(call archives,common/base)
 	@echo "  LD    $@"
 	@$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 

@@ -6,8 +6,8 @@
 #define VS_TESTS_RETENTION_WORLD_H
 
 #include "common/base/rand.h"
-#include "fs/mount/trash/retention/examine.h"
-#include "fs/mount/trash/retention/mass.h"
+#include "meta/retention/examine.h"
+#include "meta/retention/mass.h"
 #include "tests/retention/year.h"
 #include <sys/queue.h>
 
