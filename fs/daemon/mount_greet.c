@@ -15,7 +15,8 @@ static double greet_room_gib(struct vsfs *fs)
 {
     struct statvfs st;
 
-    return statfs_fill(fs, &st) == 0 ? (double)st.f_bavail * (double)st.f_frsize / (1u << 30) : 0;
+    return statfs_fill(fs, 0, &st) == 0 ? (double)st.f_bavail * (double)st.f_frsize / (1u << 30)
+                                        : 0;
 }
 
 /* Say whether the only store is a bucket. Its room is not known, and the object store keeps copies

@@ -28,6 +28,7 @@
 #include "fs/mount/report/status.h"
 #include "fs/mount/start/disk.h"
 #include "fs/mount/start/vsfs_start.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include <fcntl.h>
 #include <limits.h>
 #include <malloc.h>
@@ -115,6 +116,8 @@ int worker_serve(struct vsfs *fs, int link, const char *greeting)
     if (alerts_start(fs->alerts, alert_check_mount, fs) < 0)
         vs_error("mount %s: cannot start the threads for alerts -> none will be sent",
                  fs->opt.mountpoint);
+    if (!alerts_have_receiver(fs->alerts))
+        trash_keeper_note_no_receiver(fs->trash);
     if (history_start(fs) < 0)
         vs_warn("mount %s: no thread for the history of metrics -> charts stay empty",
                 fs->opt.mountpoint);
@@ -199,6 +202,8 @@ static int successor_start(struct successor *w)
         r = data_dir_inherit(&w->data, &w->fs, w->fds[LINK_FD_DATA], w->fds[LINK_FD_LOCK], w->why);
     if (r == 0)
         r = vsfs_start_locked(&w->fs, &w->data, w->why);
+    if (r == 0) /* The last worker may have been of an earlier release. */
+        trash_keeper_init_library(&w->fs);
     return r < 0 ? r : fuse_ops_take_over(&w->fs, w->fds[LINK_FD_FUSE]);
 }
 

@@ -17,7 +17,6 @@
 #define KEYS         (TRASH_BY_NAME + 1)
 #define PATH_BITS    16   /* for each component */
 #define PROBE_EVENTS 1024 /* are searched forwards for a first event */
-#define YIELD_STEP   1024 /* records that are checked at a time */
 
 struct entry {
     uint64_t ino : 48, kind : 8, gains : 1, loses : 1, is_dir : 1;
@@ -38,11 +37,9 @@ struct trash_index {
     uint64_t oldest_seq;    /* the log has no record before it */
     uint64_t forgotten_seq; /* of the newest entry that was dropped */
     uint32_t forgotten_s, time_s;
-    uint64_t time_seq; /* of the record that has `time_s` */
-    /* The oldest records that can yield, with inline content and with chunks; 0: there is none. */
-    uint64_t yields_next[2];
-    uint64_t yielded_seq;
-    uint64_t first, end; /* numbers of entries */
+    uint64_t time_seq;        /* of the record that has `time_s` */
+    uint64_t built_trim_from; /* `trim_from` of the log when the index was begun */
+    uint64_t first, end;      /* numbers of entries */
     uint64_t (*heads)[BUCKETS];
     struct entry *blocks[BLOCKS_MAX];
 };
@@ -170,8 +167,14 @@ static void index_reset(struct trash_index *x)
         free(vs_take(&x->blocks[n]));
     free(vs_take(&x->heads));
     x->first = x->end = x->end_seq = x->complete_from = x->oldest_seq = 1;
-    x->forgotten_seq = x->yielded_seq = x->yields_next[0] = x->yields_next[1] = 0;
+    x->forgotten_seq = 0;
     x->forgotten_s = x->time_s = 0;
+}
+
+/* One block less, so that the ring never puts its end into its first block. */
+size_t trash_index_capacity(void)
+{
+    return memory_scale(TRASH_INDEX_EVENTS_MAX - BLOCK_EVENTS, EVENTS_LEAST);
 }
 
 struct trash_index *trash_index_new(struct meta_client *meta, size_t events_max)
@@ -181,8 +184,7 @@ struct trash_index *trash_index_new(struct meta_client *meta, size_t events_max)
     if (x == NULL)
         return NULL;
     x->meta = meta;
-    /* One block less, so that the ring never puts its end into its first block. */
-    x->events_max = memory_scale(TRASH_INDEX_EVENTS_MAX - BLOCK_EVENTS, EVENTS_LEAST);
+    x->events_max = trash_index_capacity();
     x->events_max = events_max != 0 && events_max < x->events_max ? events_max : x->events_max;
     vs_rand_system(&x->seed, sizeof(x->seed));
     pthread_mutex_init(&x->lock, NULL);
@@ -199,19 +201,6 @@ void trash_index_free(struct trash_index *x)
     free(x);
 }
 
-static void note_yield(struct trash_index *x, const struct trash_record *t)
-{
-    uint64_t *next = &x->yields_next[!trash_is_in_metadata(t)];
-
-    if (t->size == 0 || S_ISDIR(t->mode))
-        return;
-    if ((t->flags & TRASH_F_PURGED) != 0 && t->seq > x->yielded_seq)
-        x->yielded_seq = t->seq;
-    if (*next == 0 && trash_is_item(t) && (t->flags & TRASH_F_PENDING) == 0 &&
-        trash_hold_of(&x->state, t) == TRASH_HOLD_NONE)
-        *next = t->seq;
-}
-
 static int record_add(struct trash_scan *s, const struct trash_record *t)
 {
     struct trash_index *x = s->arg;
@@ -225,7 +214,6 @@ static int record_add(struct trash_scan *s, const struct trash_record *t)
         x->time_s = t->time.s < UINT32_MAX ? (uint32_t)t->time.s : UINT32_MAX;
         x->time_seq = t->seq;
     }
-    note_yield(x, t);
     r = entry_add(x, t, &t->place, links);
     if (r == 0 && t->kind == TRASH_RENAMED)
         r = entry_add(x, t, &t->new_place, 1);
@@ -273,6 +261,13 @@ static bool was_redated(struct trash_index *x)
     return r == -ESTALE || (r == 0 && t.time.s < x->time_s);
 }
 
+/* The ring forgets the oldest records, but those that outlive a trim are the oldest. */
+static bool would_fit_again(const struct trash_index *x, const struct trash_state *s)
+{
+    return x->forgotten_seq >= x->oldest_seq &&
+           s->classes.trim_from > x->built_trim_from + x->events_max / 8;
+}
+
 int trash_index_update(struct trash_index *x, struct trash_window *ret)
 {
     struct trash_scan s = { .arg = x };
@@ -282,8 +277,10 @@ int trash_index_update(struct trash_index *x, struct trash_window *ret)
     r = trash_state_read(x->meta, &ret->state);
     s.to = max_of(ret->state.next_seq, 1);
     /* In the first case the metadata was restored from a backup. */
-    if (r == 0 && (s.to < x->end_seq || was_redated(x)))
+    if (r == 0 && (s.to < x->end_seq || was_redated(x) || would_fit_again(x, &ret->state)))
         index_reset(x);
+    if (r == 0 && x->heads == NULL)
+        x->built_trim_from = ret->state.classes.trim_from;
     if (r == 0 && x->heads == NULL && (x->heads = calloc(KEYS, sizeof(*x->heads))) == NULL)
         r = -ENOMEM;
     if (r == 0 && ns_time_before(x->state.complete_since, ret->state.complete_since))
@@ -299,36 +296,10 @@ int trash_index_update(struct trash_index *x, struct trash_window *ret)
         x->end_seq = x->complete_from = s.to;
     x->complete_from = max_of(max_of(x->complete_from, x->state.expire_from),
                               max_of(x->oldest_seq, x->forgotten_seq + 1));
+    x->complete_from = max_of(x->complete_from, x->state.classes.trim_from);
     ret->complete_from = x->complete_from;
     ret->has_all = x->forgotten_seq < x->oldest_seq;
     return 0;
-}
-
-static int yield_recheck(struct trash_scan *s, const struct trash_record *t)
-{
-    note_yield(s->arg, t);
-    return 0;
-}
-
-int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq)
-{
-    int r = 0;
-
-    VS_LOCK_SCOPE(&x->lock);
-    for (unsigned n = 0; r == 0 && n < 2; n++) {
-        const uint64_t was = x->yields_next[n], other = x->yields_next[!n];
-        struct trash_scan s = { .from = was, .to = was, .arg = x };
-
-        x->yields_next[n] = 0;
-        while (r == 0 && was != 0 && x->yields_next[n] == 0 && s.to < x->end_seq) {
-            s.to = s.to + YIELD_STEP < x->end_seq ? s.to + YIELD_STEP : x->end_seq;
-            r = trash_log_scan(x->meta, &s, yield_recheck);
-        }
-        x->yields_next[n] = r < 0 ? was : x->yields_next[n];
-        x->yields_next[!n] = other;
-    }
-    *ret_seq = x->yielded_seq;
-    return r;
 }
 
 /* ---- queries ---- */

@@ -32,6 +32,8 @@ struct trash_window {
     bool has_all;           /* the index has not forgotten a record that is still in the log */
 };
 
+/* Return the number of events that an index holds on this machine. */
+size_t trash_index_capacity(void);
 /* This reads nothing yet. `events_max` is 0 for the default. NULL when out of memory. */
 struct trash_index *trash_index_new(struct meta_client *meta, size_t events_max);
 void trash_index_free(struct trash_index *x); /* NULL is allowed. */
@@ -51,9 +53,6 @@ int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, ui
 /* Replace `ret` with the next events from the seq *from on, and advance that. Those of one record
  * stay together. There are none at the end. */
 int trash_index_next(struct trash_index *x, uint64_t *from, struct trash_events *ret);
-/* Find the newest indexed record whose content has yielded to new data; 0 if there is none. This
- * relies on the oldest content yielding first, and may miss what has yielded out of turn. */
-int trash_index_yielded(struct trash_index *x, uint64_t *ret_seq);
 
 uint32_t trash_index_name(const struct trash_index *x, const char *name, size_t len);
 /* Hash the first four components of a path. */

@@ -1,11 +1,13 @@
 /* trash_read: reads the attributes of NS_INO_TRASH. */
 #include "meta/client/trash_read.h"
+#include "common/base/array.h"
 #include "common/base/err.h"
 #include "meta/client/renumbering.h"
 #include "meta/model/acl.h"
 #include "meta/model/record.h"
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define LOOKUP_COST   4  /* Looking up one record takes as long as scanning about so many. */
@@ -248,4 +250,70 @@ int trash_record_read(struct meta_client *meta, uint64_t seq, struct vs_buf *tex
     if (r < 0 || texts->len == 0)
         return r < 0 ? r : -ESTALE;
     return ns_record_decode(NS_T_TRASH_LOG, texts->data, texts->len, ret);
+}
+
+/* ---- queues ---- */
+
+static void drop_queued(struct trash_queued *l)
+{
+    while (l->page_count > 0)
+        vs_buf_close(&l->pages[--l->page_count]);
+    l->count = 0;
+}
+
+/* A record may have left the queue while the page was made. */
+static int add_queued(struct trash_queued *l, unsigned queue, const struct trash_record *t)
+{
+    if ((trash_queues_of(t) >> queue & 1) == 0)
+        return 0;
+    if (vs_array_room(l->v, l->count, l->cap) < 0)
+        return -ENOMEM;
+    l->v[l->count++] = *t;
+    l->next_s = t->standing.since_s;
+    l->next_seq = t->seq + 1;
+    return 0;
+}
+
+static int read_queue_page(struct meta_client *meta, unsigned queue, size_t count,
+                           struct trash_queued *l)
+{
+    char name[NS_XATTR_NAME_BYTES_MAX + 1];
+    const size_t before = l->count;
+    struct trash_record t;
+    size_t seen = 0;
+    int r = vs_array_room(l->pages, l->page_count, l->page_cap);
+
+    if (r < 0)
+        return r;
+
+    struct vs_buf *page = &l->pages[l->page_count++];
+
+    snprintf(name, sizeof(name), TRASH_READ_QUEUE "%u.%" PRId64 ".%" PRIu64 ".%zu", queue,
+             l->next_s, l->next_seq, count);
+    r = trash_read(meta, name, page);
+    for (struct vs_rd rd = vs_rd_init(page->data, page->len); r == 0 && trash_page_next(&rd, &t);) {
+        seen++;
+        r = add_queued(l, queue, &t);
+    }
+    l->has_more = seen == count || page->len >= TRASH_PAGE_BYTES;
+    return r == 0 && l->has_more && l->count == before ? -EAGAIN : r;
+}
+
+int trash_queue_read(struct meta_client *meta, unsigned queue, size_t count, struct trash_queued *l)
+{
+    int r;
+
+    drop_queued(l);
+    do
+        r = read_queue_page(meta, queue, count - l->count, l);
+    while (r == 0 && l->has_more && l->count < count);
+    return r;
+}
+
+void trash_queued_close(struct trash_queued *l)
+{
+    drop_queued(l);
+    free(l->pages);
+    free(l->v);
+    *l = (struct trash_queued){ .v = NULL };
 }

@@ -44,6 +44,23 @@ struct trash_scan {
 typedef int trash_scan_fn(struct trash_scan *s, const struct trash_record *t);
 int trash_log_scan(struct meta_client *meta, struct trash_scan *s, trash_scan_fn *fn);
 
+/* Records of a queue, in its order. Their texts point into `pages`. A zeroed list is empty. */
+struct trash_queued {
+    struct trash_record *v;
+    size_t count, cap;
+    struct vs_buf *pages;
+    size_t page_count, page_cap;
+    int64_t next_s; /* where the next read begins: `since_s` and seq */
+    uint64_t next_seq;
+    bool has_more;
+};
+
+/* Replace the list with the next records, at most `count`. To begin later than at the head of the
+ * queue, set `next_s`. */
+int trash_queue_read(struct meta_client *meta, unsigned queue, size_t count,
+                     struct trash_queued *l);
+void trash_queued_close(struct trash_queued *l);
+
 /* From now on, the scans and trash_record_read() of this process give records today's user and
  * group ids. `all` must stay as it is. */
 struct renumberings;

@@ -246,6 +246,7 @@ static uint32_t entry_group_2(enum ns_entry_kind kind)
            : kind == NS_E_SESSION_ABORT ? G_KEEPALIVES
            : kind == NS_E_MOUNT         ? G_CAUGHT_UP
            : kind == NS_E_MEDIA         ? G_SESSION
+           : kind == NS_E_TRASH         ? G_VALUE
            : kind == NS_E_PUBLISH       ? G_INO | G_BASE | G_COUNT
                                         : 0;
 }
@@ -268,6 +269,7 @@ static bool entry_says_more(const struct ns_entry *e)
            ((more & G_MOUNT) != 0 && e->mount != 0) ||
            ((more & G_KEEPALIVES) != 0 && e->keepalives != 0) ||
            ((more & G_CAUGHT_UP) != 0 && (e->caught_up_slot != 0 || e->value_len != 0)) ||
+           ((more & G_VALUE) != 0 && e->value_len != 0) ||
            ((more & G_SESSION) != 0 && e->session != 0) || ((more & G_INO) != 0 && e->ino != 0);
 }
 

@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "meta/model/fields.h"
 #include "meta/model/redundancy.h"
+#include "meta/model/trash_op.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -187,6 +188,13 @@ static bool is_background_xattr(const struct ns_entry *e)
            name_begins_with(e, NS_WRITERS_XATTR);
 }
 
+/* These delete nothing. */
+static bool is_background_trash_op(uint32_t op)
+{
+    return op == TRASH_OP_SEAL || op == TRASH_OP_UPGRADE || op == TRASH_OP_REPORTED ||
+           op == TRASH_OP_CLASSIFY || op == TRASH_OP_HOLD_MASS;
+}
+
 enum fence_change fence_change_of(const struct ns_entry *e)
 {
     switch (e->kind) {
@@ -216,7 +224,7 @@ enum fence_change fence_change_of(const struct ns_entry *e)
     case NS_E_REMOVEXATTR:
         return is_background_xattr(e) ? FENCE_CHANGE_BACKGROUND : FENCE_CHANGE_USER;
     case NS_E_TRASH:
-        return e->flags == TRASH_OP_SEAL ? FENCE_CHANGE_BACKGROUND : FENCE_CHANGE_USER;
+        return is_background_trash_op(e->flags) ? FENCE_CHANGE_BACKGROUND : FENCE_CHANGE_USER;
     default:
         return FENCE_CHANGE_USER;
     }

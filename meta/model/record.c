@@ -17,6 +17,7 @@
 
 #define NS_RECORD_FORMAT    1
 #define NS_RECORD_FORMAT_2  2 /* format of records that have further fields */
+#define NS_RECORD_FORMAT_3  3
 #define NS_RECORD_BYTES_MAX (16u << 20)
 #define NS_NSEC_MAX         999999999u
 
@@ -324,6 +325,7 @@ static const struct record_kind {
     size_t size; /* size of the record's struct */
     /* fields that the second format adds; NULL if the record has only one format */
     vs_fields_fn *more;
+    vs_fields_fn *third; /* likewise for the third format, except that of the state */
 } kinds[] = {
     [NS_T_STATE] = { state_fields, sizeof(struct ns_state), state_more_fields },
     [NS_T_INODE] = { inode_fields, sizeof(struct ns_inode), inode_stamp_fields },
@@ -342,9 +344,10 @@ static const struct record_kind {
     [NS_T_SESSION_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_ABORTED_IDS] = { number_fields, sizeof(uint64_t) },
     [NS_T_WRITER] = { number_fields, sizeof(uint64_t) },
-    [NS_T_TRASH] = { trash_state_fields, sizeof(struct trash_state), trash_state_seal_fields },
+    [NS_T_TRASH] = { trash_state_fields, sizeof(struct trash_state), trash_state_seal_fields,
+                     trash_classes_fields },
     [NS_T_TRASH_LOG] = { trash_record_fields, sizeof(struct trash_record),
-                         trash_record_cookie_fields },
+                         trash_record_cookie_fields, trash_standing_fields },
     [NS_T_TRASH_INODE] = { trash_inode_fields, sizeof(struct trash_inode) },
     [NS_T_TRASH_RETIRED] = { number_fields, sizeof(uint64_t) },
     [NS_T_TRASH_PENDING] = { trash_watch_fields, sizeof(struct trash_watch) },
@@ -388,6 +391,10 @@ static uint8_t format_of(unsigned table, const void *record)
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 
+    if (table == NS_T_TRASH && ((const struct trash_state *)record)->classes.is_on)
+        return NS_RECORD_FORMAT_3;
+    if (table == NS_T_TRASH_LOG && ((const struct trash_record *)record)->standing.since_s != 0)
+        return NS_RECORD_FORMAT_3;
     if (table == NS_T_INODE)
         says_more = inode->stamp.run != 0 || inode->stamp.slot != 0;
     if (table == NS_T_TRASH)
@@ -413,6 +420,8 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
     (void)vs_fields_write(&w, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_write(&w, kind->more, record);
+    if (format == NS_RECORD_FORMAT_3 && kind->third != NULL)
+        (void)vs_fields_write(&w, kind->third, record);
     if (format >= STATE_FORMAT_RUNS)
         (void)vs_fields_write(&w, state_run_fields, record);
     return w.err;
@@ -433,11 +442,13 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         return -VS_ECORRUPT;
     if (table == NS_T_STATE && format == STATE_FORMAT_ACLS)
         ((struct ns_state *)record)->has_acls = true;
-    else if (!has_runs && format > (kind->more != NULL ? NS_RECORD_FORMAT_2 : NS_RECORD_FORMAT))
+    else if (!has_runs && format > NS_RECORD_FORMAT + (kind->more != NULL) + (kind->third != NULL))
         return -VS_ENEWER;
     (void)vs_fields_read(&r, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_read(&r, kind->more, record);
+    if (format == NS_RECORD_FORMAT_3 && kind->third != NULL)
+        (void)vs_fields_read(&r, kind->third, record);
     if (has_runs) {
         (void)vs_fields_read(&r, state_run_fields, record);
         ((struct ns_state *)record)->has_format_12 = format == STATE_FORMAT_12;

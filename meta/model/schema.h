@@ -97,8 +97,9 @@ enum ns_table {
     NS_T_RUN = 't',   /* id -> struct ns_run */
     NS_T_OWNER = 'u', /* lineage_owner() -> the sequence number after its last id */
     /* file locks; meta/names/locks.h describes them */
-    NS_T_LOCKS = 'v',     /* ino -> its locks (meta/names/file_lock.h) */
-    NS_T_LOCK_LOST = 'w', /* mount, ino -> empty: the mount has lost an exclusive lock there */
+    NS_T_LOCKS = 'v',       /* ino -> its locks (meta/names/file_lock.h) */
+    NS_T_LOCK_LOST = 'w',   /* mount, ino -> empty: the mount has lost an exclusive lock there */
+    NS_T_TRASH_QUEUE = 'x', /* see meta/model/trash_standing.h */
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

@@ -21,37 +21,17 @@
 
 #include "meta/model/fields.h"
 #include "meta/model/manifest.h"
+#include "meta/model/trash_standing.h"
 #include "meta/model/trash_xattrs.h"
 #include "meta/model/types.h"
 
-#define TRASH_DAYS_DEFAULT   7
+#define TRASH_DAYS_DEFAULT   365
+#define TRASH_DAYS_SHORT     7 /* the default with a bucket, and that of earlier releases */
 #define TRASH_DAYS_MAX       3650
 #define TRASH_DAY_S          86400
 #define TRASH_PATH_BYTES_MAX 4095
-#define TRASH_PURGE_MAX      128 /* records that one entry purges */
-
-/* Operations of NS_E_TRASH. meta/model/trash_op.h describes them, and makes their entries. */
-enum trash_op {
-    TRASH_OP_INIT = 1,
-    TRASH_OP_CONFIG = 2,
-    TRASH_OP_EXPIRE = 3,
-    TRASH_OP_YIELD = 4,
-    TRASH_OP_EMPTY = 5,
-    TRASH_OP_RELEASE = 6,
-    TRASH_OP_JUDGE = 7,
-    TRASH_OP_LINK = 8,
-    TRASH_OP_UNLINK = 9,
-    TRASH_OP_MOVE = 10,
-    TRASH_OP_REVERT = 11,
-    TRASH_OP_EXTRACT = 12,
-    TRASH_OP_YIELD_SMALL = 13, /* from here on: cluster format 5 */
-    TRASH_OP_REOPEN = 14,
-    TRASH_OP_DISCARD = 15, /* from here on: cluster format 9 */
-    TRASH_OP_REDATE = 16,
-    TRASH_OP_EXPECT = 17, /* from here on: cluster format 10 */
-    TRASH_OP_END_MASS = 18,
-    TRASH_OP_SEAL = 19, /* cluster format 12 */
-};
+#define TRASH_SCAN_MAX       4096 /* records that one entry examines */
+#define TRASH_PURGE_MAX      128  /* records that one entry purges */
 
 enum trash_kind {
     TRASH_ADDED = 1,     /* a name was made */
@@ -112,6 +92,7 @@ struct trash_record {
     const void *value; /* XATTR: the old one */
     size_t value_len;
     uint64_t cookie; /* of a temporary name that is lost after a seal; SEALED: the next one */
+    struct trash_standing standing;
 };
 
 struct trash_inode {
@@ -147,7 +128,7 @@ struct trash_state {
     uint64_t files, bytes;         /* of the records for which trash_is_item() is true */
     uint64_t held_files, held_bytes;
     /* After a mass change all records from this one on are held; 0: there is no such hold. */
-    uint64_t hold_from;
+    uint64_t hold_from;       /* only before `classes` are on */
     struct ns_time hold_time; /* of the earliest change that is held */
     /* Records below these are held or cannot be purged that way, so no scan passes them twice. */
     uint64_t expire_from, yield_from;
@@ -155,6 +136,7 @@ struct trash_state {
     uint64_t made_hour;                         /* the newest hour in `made` */
     uint32_t made[TRASH_MADE_SLOTS];            /* new files, by hour modulo TRASH_MADE_SLOTS */
     struct trash_seal seal;
+    struct trash_classes classes;
 };
 
 vs_fields_fn trash_record_fields, trash_inode_fields, trash_watch_fields, trash_state_fields;

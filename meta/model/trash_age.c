@@ -19,7 +19,7 @@ void trash_age_fields(struct vs_fields *f, void *record)
     field_bool(f, &age->is_expected);
 }
 
-static void seconds_field(struct vs_fields *f, int64_t *seconds)
+void trash_seconds_field(struct vs_fields *f, int64_t *seconds)
 {
     uint64_t value = (uint64_t)*seconds;
 
@@ -32,8 +32,8 @@ static void seconds_field(struct vs_fields *f, int64_t *seconds)
 
 static void reading_fields(struct vs_fields *f, struct clock_reading *r)
 {
-    seconds_field(f, &r->wall_s);
-    seconds_field(f, &r->running_s);
+    trash_seconds_field(f, &r->wall_s);
+    trash_seconds_field(f, &r->running_s);
     vs_field_u64(f, &r->serial);
 }
 
@@ -43,8 +43,8 @@ void trash_witness_fields(struct vs_fields *f, void *record)
 
     reading_fields(f, &w->trusted);
     reading_fields(f, &w->pending);
-    seconds_field(f, &w->pending_wall_s);
-    seconds_field(f, &w->pending_running_s);
+    trash_seconds_field(f, &w->pending_wall_s);
+    trash_seconds_field(f, &w->pending_running_s);
 }
 
 /* ---- names ---- */

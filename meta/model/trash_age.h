@@ -26,6 +26,8 @@ struct trash_age {
 };
 
 vs_fields_fn trash_age_fields, trash_witness_fields;
+/* From 0 to CLOCK_WITNESS_S_MAX. */
+void trash_seconds_field(struct vs_fields *f, int64_t *seconds);
 
 struct trash_age trash_age_of_new(const struct ns_attr *file);
 /* Whether `then` is at least `seconds` before `now`. It accepts any times. */

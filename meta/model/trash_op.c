@@ -1,5 +1,6 @@
 /* trash_op: see the header. */
 #include "meta/model/trash_op.h"
+#include "common/base/assert.h"
 
 static struct ns_entry with_count(enum trash_op op, uint64_t count)
 {
@@ -33,19 +34,14 @@ uint64_t trash_archives_of(const struct ns_answer *a)
     return a->first;
 }
 
-struct ns_entry trash_op_release(uint64_t seq)
+struct ns_entry trash_op_upgrade(uint32_t days)
 {
-    return with_count(TRASH_OP_RELEASE, seq);
+    return with_count(TRASH_OP_UPGRADE, days);
 }
 
-struct ns_entry trash_op_release_mass(void)
+struct ns_entry trash_op_reported(uint64_t last_copy_serial)
 {
-    return with_count(TRASH_OP_RELEASE, 0);
-}
-
-struct ns_entry trash_op_end_mass(uint64_t held_files)
-{
-    return with_count(TRASH_OP_END_MASS, held_files);
+    return with_count(TRASH_OP_REPORTED, last_copy_serial);
 }
 
 struct ns_entry trash_op_seal(void)
@@ -92,9 +88,12 @@ struct ns_entry trash_op_empty(uint64_t before_seq)
     return with_count(TRASH_OP_EMPTY, before_seq);
 }
 
-struct ns_entry trash_op_yield(uint64_t bytes)
+struct ns_entry trash_op_trim(uint64_t records, int64_t before_s)
 {
-    return with_count(TRASH_OP_YIELD, bytes);
+    struct ns_entry e = with_count(TRASH_OP_TRIM, records);
+
+    e.base_version = (uint64_t)before_s;
+    return e;
 }
 
 struct ns_entry trash_op_yield_small(uint64_t bytes, uint64_t versions,
@@ -115,6 +114,57 @@ bool trash_has_more(const struct ns_answer *a)
 uint64_t trash_freed_bytes(const struct ns_answer *a)
 {
     return a->session;
+}
+
+/* ---- lists of records ---- */
+
+void trash_marks_add(struct trash_marks *l, struct trash_mark mark)
+{
+    VS_ASSERT(l->count < TRASH_MARKS_MAX);
+
+    struct vs_buf room = { .data = l->bytes + l->count * TRASH_MARK_BYTES,
+                           .cap = TRASH_MARK_BYTES };
+    struct vs_wr w = vs_wr_init(&room, TRASH_MARK_BYTES);
+    const int r = vs_fields_write(&w, trash_mark_fields, &mark);
+
+    VS_ASSERT(r == 0);
+    l->count++;
+}
+
+struct ns_entry trash_op_mark(enum trash_op op, const struct trash_marks *l)
+{
+    struct ns_entry e = with_count(op, 0);
+
+    VS_ASSERT(op >= TRASH_OP_CLASSIFY);
+    e.value = l->bytes;
+    e.value_len = l->count * TRASH_MARK_BYTES;
+    return e;
+}
+
+struct ns_entry trash_op_purge(const struct trash_marks *l, int64_t running_s)
+{
+    struct ns_entry e = trash_op_mark(TRASH_OP_PURGE, l);
+
+    e.count = (uint64_t)running_s;
+    return e;
+}
+
+int trash_marks_decode(const struct ns_entry *e, struct trash_mark ret[TRASH_MARKS_MAX])
+{
+    struct vs_rd rd = vs_rd_init(e->value, e->value_len);
+    int count = 0;
+
+    for (; count < TRASH_MARKS_MAX && vs_rd_left(&rd) > 0; count++) {
+        ret[count] = (struct trash_mark){ .seq = 0 };
+        if (vs_fields_read(&rd, trash_mark_fields, &ret[count]) < 0)
+            return -EINVAL;
+    }
+    return vs_rd_left(&rd) == 0 ? count : -EINVAL;
+}
+
+size_t trash_marks_done(const struct ns_answer *a)
+{
+    return a->first;
 }
 
 /* ---- names ---- */

@@ -8,6 +8,37 @@
 
 #include "meta/model/trash.h"
 
+/* Operations of NS_E_TRASH. Only old logs have YIELD, RELEASE and END_MASS. */
+enum trash_op {
+    TRASH_OP_INIT = 1,
+    TRASH_OP_CONFIG = 2,
+    TRASH_OP_EXPIRE = 3,
+    TRASH_OP_YIELD = 4,
+    TRASH_OP_EMPTY = 5,
+    TRASH_OP_RELEASE = 6,
+    TRASH_OP_JUDGE = 7,
+    TRASH_OP_LINK = 8,
+    TRASH_OP_UNLINK = 9,
+    TRASH_OP_MOVE = 10,
+    TRASH_OP_REVERT = 11,
+    TRASH_OP_EXTRACT = 12,
+    TRASH_OP_YIELD_SMALL = 13, /* from here on: cluster format 5 */
+    TRASH_OP_REOPEN = 14,
+    TRASH_OP_DISCARD = 15, /* from here on: cluster format 9 */
+    TRASH_OP_REDATE = 16,
+    TRASH_OP_EXPECT = 17, /* from here on: cluster format 10 */
+    TRASH_OP_END_MASS = 18,
+    TRASH_OP_SEAL = 19, /* from here on: cluster format 12 */
+    TRASH_OP_UPGRADE = 20,
+    TRASH_OP_TRIM = 21, /* from here on: only after TRASH_OP_UPGRADE */
+    TRASH_OP_REPORTED = 22,
+    TRASH_OP_CLASSIFY = 23, /* from here on: with a list of struct trash_mark */
+    TRASH_OP_HOLD_MASS = 24,
+    TRASH_OP_END_HOLD = 25,
+    TRASH_OP_PURGE = 26,
+    TRASH_OP_DELETE = 27,
+};
+
 /* ---- settings and holds ---- */
 
 /* -EEXIST unless the library has never been used. */
@@ -16,12 +47,11 @@ struct ns_entry trash_op_init(uint32_t days);
 struct ns_entry trash_op_config(uint32_t days);
 /* After that, with 0 days: how many directories have the policy `hold`, which no longer works. */
 uint64_t trash_archives_of(const struct ns_answer *a);
-struct ns_entry trash_op_release(uint64_t seq);
-/* End the holds after mass changes. Repeat it while trash_has_more(). */
-struct ns_entry trash_op_release_mass(void);
-/* Stop holding further changes after a mass change; what is held stays so. -ESTALE unless the trash
- * holds so many files. */
-struct ns_entry trash_op_end_mass(uint64_t held_files);
+/* Give the trash its classes. Unless `days` is 0, it replaces a retention of TRASH_DAYS_SHORT, or
+ * turns on a trash that was never configured. Repeat it while trash_has_more(). */
+struct ns_entry trash_op_upgrade(uint32_t days);
+/* A report has counted all last copies. -ESTALE: there are new ones since `last_copy_serial`. */
+struct ns_entry trash_op_reported(uint64_t last_copy_serial);
 /* The loss of this file or version raises no alarm. */
 struct ns_entry trash_op_expect(uint64_t ino);
 /* Judge the replacement of a video. By its container it has `whole_bytes`; 0: unknown. */
@@ -40,15 +70,37 @@ uint64_t trash_cut_of(const struct ns_answer *a);
  * both. */
 struct ns_entry trash_op_expire(int64_t running_s, int64_t history_s);
 struct ns_entry trash_op_empty(uint64_t before_seq);
-/* Free so many bytes in chunks, the oldest first. */
-struct ns_entry trash_op_yield(uint64_t bytes);
-/* The same for inline content, of files with more than `versions` versions unless that is 0. It
- * goes on after the result `previous`, which is zeroed at first. */
+/* Drop the records before `before_s`, as long as the log is longer than `records`. Those stay that
+ * keep content, or lead to its path. */
+struct ns_entry trash_op_trim(uint64_t records, int64_t before_s);
+/* Free so many bytes of inline content that may give way, the oldest first. With `versions`, only
+ * of files with more than so many, and then also what had not settled. It goes on after the result
+ * `previous`, which is zeroed at first. */
 struct ns_entry trash_op_yield_small(uint64_t bytes, uint64_t versions,
                                      const struct ns_answer *previous);
 
 bool trash_has_more(const struct ns_answer *a);
 uint64_t trash_freed_bytes(const struct ns_answer *a);
+
+/* ---- lists of records: those to which the operation does not apply are skipped ---- */
+
+struct trash_marks {
+    size_t count;
+    uint8_t bytes[TRASH_MARKS_MAX * TRASH_MARK_BYTES];
+};
+
+/* The list must not be full. */
+void trash_marks_add(struct trash_marks *l, struct trash_mark mark);
+/* CLASSIFY gives unexamined items their standing, and perhaps a hold. HOLD_MASS holds items of the
+ * stock. END_HOLD releases items, whose protection then begins again. DELETE purges items that are
+ * not held. */
+struct ns_entry trash_op_mark(enum trash_op op, const struct trash_marks *l);
+/* Purge those that may give way at this running time. An empty list only reports that time. */
+struct ns_entry trash_op_purge(const struct trash_marks *l, int64_t running_s);
+/* Return the number of marks in the entry, or -EINVAL. */
+int trash_marks_decode(const struct ns_entry *e, struct trash_mark ret[TRASH_MARKS_MAX]);
+/* PURGE and DELETE may stop early. Return how many records of the list they have handled. */
+size_t trash_marks_done(const struct ns_answer *a);
 
 /* ---- names: none is ever replaced. -ESTALE: `from` is not a name of this inode ---- */
 

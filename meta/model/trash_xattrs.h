@@ -22,6 +22,10 @@
 #define TRASH_READ_LOG     "log."     /* encoded records, each as a blob */
 #define TRASH_READ_PENDING "pending." /* inodes (u64) of the table `f` that are not judged yet */
 
+/* "queue.Q.T.S.N" is a page with up to N records of the queue Q (enum trash_queue), from the one
+ * with `since_s` T and the seq S on. */
+#define TRASH_READ_QUEUE "queue."
+
 /* "records.7+1+20" is a page of the log with only the records 7, 8 and 28, as far as they exist. */
 #define TRASH_READ_RECORDS "records."
 

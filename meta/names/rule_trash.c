@@ -1,6 +1,7 @@
-/* TRASH: configures the trash, purges it, and restores from it (enum trash_op).
+/* TRASH: configures the trash, classifies and holds its items, and restores from it (enum
+ * trash_op).
  *
- * Happy path: purging scans the log from its oldest record that is not held. Restoring uses the
+ * Happy path: restoring uses the
  * rules of LINK, UNLINK, RENAME and SWAP, so it is logged like any change and can be undone.
  * Failure modes: -EEXIST: a name is taken, which is never overwritten; -ESTALE: the file has
  * changed since the client has looked; -ENOENT: the content has left the trash. */
@@ -10,13 +11,12 @@
 #include "common/base/err.h"
 #include "common/base/mutant.h"
 #include "meta/model/name.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/trash.h"
 #include "meta/names/trash_age.h"
 
 #include <string.h>
 #include <sys/stat.h>
-
-#define PURGE_SCAN_MAX 4096 /* records that one entry examines */
 
 /* ---- configuration and holds ---- */
 
@@ -50,53 +50,6 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     return 0;
 }
 
-struct mass_release {
-    struct ns_tx *tx;
-    struct trash_state *s;
-    unsigned count;
-    bool has_policy_hold;
-};
-
-static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                             size_t value_len)
-{
-    struct mass_release *m = arg;
-    struct trash_record was, t;
-    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &was) : -VS_ECORRUPT;
-
-    if (r < 0 || !trash_is_item(&was))
-        return r;
-    m->has_policy_hold = m->has_policy_hold || (was.flags & TRASH_F_POLICY) != 0;
-    if ((was.flags & TRASH_F_MASS) == 0)
-        return 0;
-    t = was;
-    t.flags &= (uint8_t)~TRASH_F_MASS;
-    ns_trash_put(m->tx, m->s, &was, &t);
-    ns_trash_retain_from_now(m->tx, t.seq);
-    (void)ns_age_expect(m->tx, trash_kept_ino(&t));
-    ns_trash_release_subtree(m->tx, t.seq);
-    return ++m->count == PURGE_SCAN_MAX;
-}
-
-/* End the holds after mass changes. True: there may be more records to release. */
-static bool mass_release(struct ns_tx *tx, struct trash_state *s)
-{
-    struct ns_key all = ns_key(NS_T_TRASH_LOG);
-    struct mass_release m = { .tx = tx, .s = s };
-
-    if (ns_trash_has_subtrees(tx))
-        (void)ns_tx_keep_error(tx, ns_tx_scan(tx, &all, mass_release_item, &m));
-    if (m.count == PURGE_SCAN_MAX)
-        return true;
-    if (s->hold_from < TRASH_FROM_POLICY) /* Expiry does not pass this record. */
-        ns_trash_retain_from_now(tx, s->hold_from);
-    ns_trash_hold_from(tx, s, 0);
-    memset(s->losses, 0, sizeof(s->losses));
-    s->expire_from = s->yield_from = 0;
-    s->hold_from = m.has_policy_hold ? TRASH_FROM_POLICY : 0;
-    return false;
-}
-
 static void release_record(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was)
 {
     struct trash_record t = *was;
@@ -104,6 +57,10 @@ static void release_record(struct ns_tx *tx, struct trash_state *s, const struct
 
     t.hold = TRASH_HOLD_NONE;
     t.flags &= (uint8_t) ~(TRASH_F_PENDING | TRASH_F_MASS | TRASH_F_POLICY);
+    if (t.standing.since_s != 0) {
+        t.standing.since_s = ns_trash_standing_time(tx, s);
+        t.standing.stock = TRASH_STOCK_NONE;
+    }
     ns_trash_put(tx, s, was, &t);
     ns_trash_retain_from_now(tx, t.seq);
     if (trash_is_item(&t))
@@ -125,7 +82,7 @@ static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answ
         return -ENOENT;
     (void)ns_trash_clock(tx, &s);
     if (e->count == 0 && s.hold_from != 0) {
-        a->first = mass_release(tx, &s);
+        a->first = ns_trash_release_mass(tx, &s);
     } else if (e->count != 0 && (r = ns_trash_get(tx, e->count, &texts, &was)) == 0) {
         release_record(tx, &s, &was);
     }
@@ -175,155 +132,72 @@ static int op_redate(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     return 0;
 }
 
-/* ---- purging ---- */
+/* ---- the keeper's decisions ---- */
 
-struct purge {
-    struct ns_tx *tx;
-    const struct ns_entry *e;
+static int op_reported(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+{
     struct trash_state s;
-    struct clock_reading proven; /* of an expiry */
-    uint64_t *cursor;
-    bool is_cursor_fixed; /* a record was passed that must be examined again */
-    bool has_more;
-    unsigned seen, purged;
-    uint64_t bytes, ids;
-};
 
-static bool is_yield(const struct ns_entry *e)
-{
-    return e->flags == TRASH_OP_YIELD || e->flags == TRASH_OP_YIELD_SMALL;
+    (void)a;
+    (void)ns_trash_load(tx, &s);
+    if (e->count != s.classes.last_copy_serial)
+        return -ESTALE;
+    (void)ns_trash_clock(tx, &s);
+    retention_ledger_note_report(&s.classes.ledger, ns_trash_standing_time(tx, &s));
+    ns_trash_store(tx, &s);
+    return 0;
 }
 
-static bool is_name_of_held_file(const struct purge *p, const struct trash_record *t)
+static void classify_record(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
+                            const struct trash_mark *mark)
 {
-    const uint64_t seq = ns_trash_inode(p->tx, t->ino).removed_seq;
-    struct vs_buf texts = { 0 };
-    struct trash_record removal;
-    const bool is_held = seq != 0 && ns_trash_get(p->tx, seq, &texts, &removal) == 0 &&
-                         trash_hold_of(&p->s, &removal) != TRASH_HOLD_NONE;
-
-    vs_buf_close(&texts);
-    return is_held;
-}
-
-/* An undo after an alarm needs all later records. A hold without one may last for years, so it
- * keeps only those that lead back to its old paths. */
-static bool is_needed_by_hold(const struct purge *p, const struct trash_record *t)
-{
-    const bool names_history =
-        ns_trash_has_ages(p->tx) && p->e->flags == TRASH_OP_EXPIRE && p->e->base_version != 0;
-    const bool follows_hold = !ns_time_before(t->time, p->s.hold_time);
-    const bool loses_name = t->kind == TRASH_REMOVED || t->kind == TRASH_RENAMED;
-
-    if (p->s.held_files == 0 || trash_is_item(t))
-        return false;
-    if (!names_history)
-        return follows_hold;
-    if (t->time.s >= (int64_t)p->e->base_version)
-        return true;
-    return follows_hold && loses_name && (S_ISDIR(t->mode) || is_name_of_held_file(p, t));
-}
-
-static bool purge_skips(const struct purge *p, const struct trash_record *t)
-{
-    if (trash_hold_of(&p->s, t) != TRASH_HOLD_NONE)
-        return true;
-    if (p->e->flags == TRASH_OP_YIELD_SMALL)
-        return ns_trash_small_bytes(t) == 0 ||
-               (p->e->ino != 0 && (t->kind != TRASH_REWRITTEN ||
-                                   ns_trash_inode(p->tx, t->ino).versions <= p->e->ino));
-    if (p->e->flags == TRASH_OP_YIELD)
-        return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
-               (t->kind == TRASH_REWRITTEN && trash_is_in_metadata(t));
-    return is_needed_by_hold(p, t);
-}
-
-static bool purge_is_done(const struct purge *p, const struct trash_record *t)
-{
-    if (is_yield(p->e))
-        return p->bytes >= p->e->count;
-    if (p->e->flags == TRASH_OP_EMPTY)
-        return t->seq >= p->e->count;
-    return !ns_trash_has_expired(p->tx, &p->s, p->proven, t);
-}
-
-/* A record that yields stays without its content, and so does one that expires during a hold, so
- * that an undo can report what is missing. */
-static void purge_record(struct purge *p, const struct trash_record *was)
-{
-    struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, was->seq);
-    struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, was->seq);
-    struct ns_key retained = ns_key_u64(NS_T_TRASH_RETAINED, was->seq);
     struct trash_record t = *was;
 
-    VS_ASSERT(trash_hold_of(&p->s, was) == TRASH_HOLD_NONE);
-    p->purged++;
-    if (p->e->flags == TRASH_OP_YIELD_SMALL)
-        p->bytes += ns_trash_small_bytes(was);
-    else if (trash_is_item(was))
-        p->bytes += was->bytes;
-    if (ns_trash_has_subtrees(p->tx)) {
-        ns_tx_del(p->tx, &origin);
-        ns_trash_forget_vacated(p->tx, was);
-    }
-    p->ids += ns_trash_unkeep(p->tx, &p->s, &t, true);
-    ns_trash_put(p->tx, &p->s, was, &t);
-    if (is_yield(p->e) || purge_skips(p, &t))
+    if (was->standing.since_s == 0 || was->standing.class != RETENTION_UNEXAMINED)
         return;
-    ns_tx_del(p->tx, &key);
-    if (ns_trash_has_guard(p->tx))
-        ns_tx_del(p->tx, &retained);
-    if (ns_time_before(p->s.complete_since, t.time))
-        p->s.complete_since = t.time;
+    t.standing = (struct trash_standing){ .since_s = ns_trash_standing_time(tx, s),
+                                          .class = mark->class,
+                                          .stock = mark->stock,
+                                          .source = mark->source };
+    if (t.hold == TRASH_HOLD_NONE)
+        t.hold = mark->hold;
+    ns_trash_put(tx, s, was, &t);
 }
 
-static int purge_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                      size_t value_len)
+static void mark_record(struct ns_tx *tx, enum trash_op op, struct trash_state *s,
+                        const struct trash_record *was, const struct trash_mark *mark)
 {
-    struct purge *p = arg;
-    struct trash_record t;
-    /* Purging changes only older records, which the scan has passed. */
-    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &t) : -VS_ECORRUPT;
+    struct trash_record t = *was;
 
-    if (r < 0 || purge_is_done(p, &t))
-        return r < 0 ? r : 1;
-    p->has_more = p->purged == TRASH_PURGE_MAX || p->ids > NS_RELEASED_MAX ||
-                  (!p->is_cursor_fixed && ++p->seen > PURGE_SCAN_MAX);
-    if (p->has_more)
-        return 1;
-    if (p->e->flags == TRASH_OP_YIELD && (t.flags & TRASH_F_PENDING) != 0)
-        p->is_cursor_fixed = true;
-    else if (!purge_skips(p, &t))
-        purge_record(p, &t);
-    if (!p->is_cursor_fixed)
-        *p->cursor = t.seq + 1;
-    return p->tx->fail;
+    if (op == TRASH_OP_CLASSIFY) {
+        classify_record(tx, s, was, mark);
+    } else if (op == TRASH_OP_HOLD_MASS && was->standing.stock != TRASH_STOCK_NONE) {
+        t.flags |= TRASH_F_MASS;
+        ns_trash_put(tx, s, was, &t);
+    } else if (op == TRASH_OP_END_HOLD && trash_hold_of(s, was) != TRASH_HOLD_NONE) {
+        release_record(tx, s, was);
+    }
 }
 
-static int op_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
+static int op_mark(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
-    struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all), from;
-    struct purge p = { .tx = tx, .e = e };
-    uint64_t small_from = e->base_version;
-    struct trash_clock clock;
-    int r;
+    struct trash_mark marks[TRASH_MARKS_MAX];
+    const int count = trash_marks_decode(e, marks);
+    struct vs_buf texts = { 0 };
+    struct trash_record was;
+    struct trash_state s;
 
-    if (!ns_trash_load(tx, &p.s))
-        return 0;
-    p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
-    if (e->flags == TRASH_OP_YIELD_SMALL)
-        p.cursor = &small_from;
-    clock = ns_trash_clock(tx, &p.s);
-    if (e->flags == TRASH_OP_EXPIRE)
-        p.proven = ns_trash_proven_time(tx, &p.s, &clock, e->count);
-    if (ns_trash_has_subtrees(tx))
-        (void)ns_trash_library(tx, &p.s);
-    from = ns_key_u64(NS_T_TRASH_LOG, *p.cursor);
-    r = ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, purge_item, &p));
-    ns_trash_store(tx, &p.s);
-    a->first = p.has_more && e->flags == TRASH_OP_YIELD_SMALL ? small_from : p.has_more;
-    a->session = p.bytes;
-    return r < 0 ? r : 0;
+    (void)a;
+    if (count < 0)
+        return count;
+    (void)ns_trash_load(tx, &s);
+    (void)ns_trash_clock(tx, &s);
+    for (int n = 0; n < count; n++)
+        if (ns_trash_get(tx, marks[n].seq, &texts, &was) == 0 && trash_is_item(&was))
+            mark_record(tx, (enum trash_op)e->flags, &s, &was, &marks[n]);
+    ns_trash_store(tx, &s);
+    vs_buf_close(&texts);
+    return 0;
 }
 
 /* ---- restoring names ---- */
@@ -513,6 +387,8 @@ static int op_revert(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
         t = was;
         t.flags = (uint8_t)((t.flags | TRASH_F_RESTORED) & ~TRASH_F_PENDING);
         t.hold = TRASH_HOLD_NONE;
+        if (t.standing.since_s != 0)
+            t.standing.since_s = ns_trash_standing_time(tx, &s);
         ns_trash_put(tx, &s, &was, &t);
         ns_trash_store(tx, &s);
     }
@@ -526,14 +402,21 @@ static int op_seal(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer 
     return ns_trash_has_seals(tx) ? ns_trash_seal(tx, &a->first) : -EINVAL;
 }
 
+static bool suits_classes(const struct trash_state *s, uint32_t op)
+{
+    if (op == TRASH_OP_YIELD || op == TRASH_OP_RELEASE || op == TRASH_OP_END_MASS)
+        return !s->classes.is_on;
+    return op <= TRASH_OP_UPGRADE || s->classes.is_on;
+}
+
 int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     static ns_rule_fn *const ops[] = {
         [TRASH_OP_INIT] = op_config,
         [TRASH_OP_CONFIG] = op_config,
-        [TRASH_OP_EXPIRE] = op_purge,
-        [TRASH_OP_YIELD] = op_purge,
-        [TRASH_OP_EMPTY] = op_purge,
+        [TRASH_OP_EXPIRE] = ns_trash_rule_sweep,
+        [TRASH_OP_YIELD] = ns_trash_rule_sweep,
+        [TRASH_OP_EMPTY] = ns_trash_rule_sweep,
         [TRASH_OP_RELEASE] = op_release,
         [TRASH_OP_JUDGE] = op_judge,
         [TRASH_OP_LINK] = op_link,
@@ -541,13 +424,21 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_MOVE] = op_unlink_or_move,
         [TRASH_OP_REVERT] = op_revert,
         [TRASH_OP_EXTRACT] = op_extract,
-        [TRASH_OP_YIELD_SMALL] = op_purge,
+        [TRASH_OP_YIELD_SMALL] = ns_trash_rule_sweep,
         [TRASH_OP_REOPEN] = op_reopen,
         [TRASH_OP_DISCARD] = op_unlink_or_move,
         [TRASH_OP_REDATE] = op_redate,
         [TRASH_OP_EXPECT] = op_expect,
         [TRASH_OP_END_MASS] = op_end_mass,
         [TRASH_OP_SEAL] = op_seal,
+        [TRASH_OP_UPGRADE] = ns_trash_rule_upgrade,
+        [TRASH_OP_TRIM] = ns_trash_rule_sweep,
+        [TRASH_OP_REPORTED] = op_reported,
+        [TRASH_OP_CLASSIFY] = op_mark,
+        [TRASH_OP_HOLD_MASS] = op_mark,
+        [TRASH_OP_END_HOLD] = op_mark,
+        [TRASH_OP_PURGE] = ns_trash_rule_purge,
+        [TRASH_OP_DELETE] = ns_trash_rule_purge,
     };
     struct trash_state s;
 
@@ -559,9 +450,11 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         return -EINVAL;
     if (e->flags >= TRASH_OP_EXPECT && !ns_trash_has_ages(tx))
         return -EINVAL;
+    (void)ns_trash_load(tx, &s);
+    if (!suits_classes(&s, e->flags))
+        return -EINVAL;
     /* Without the trash, what these two remove could not be restored. */
-    if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) &&
-        (!ns_trash_load(tx, &s) || s.days == 0))
+    if ((e->flags == TRASH_OP_UNLINK || e->flags == TRASH_OP_REVERT) && s.days == 0)
         return -EOPNOTSUPP;
     tx->is_restoring = true;
     return ops[e->flags](tx, e, a);

@@ -63,7 +63,7 @@ struct trash_clock ns_trash_clock(struct ns_tx *tx, const struct trash_state *s)
 void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq);
 /* Observe the running time of an expiry. Returns the time by which it measures ages, and as the
  * serial the first record that is too new to expire. */
-struct clock_reading ns_trash_proven_time(struct ns_tx *tx, const struct trash_state *s,
+struct clock_reading ns_trash_proven_time(struct ns_tx *tx, struct trash_state *s,
                                           const struct trash_clock *clock, uint64_t running_s);
 bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
                           struct clock_reading proven, const struct trash_record *t);
@@ -103,13 +103,8 @@ void ns_trash_judge(struct ns_tx *tx, const struct ns_inode *i, uint64_t whole_b
  * back. */
 bool ns_trash_may_be_damage(const struct ns_tx *tx, const struct ns_inode *i,
                             const struct trash_record *t);
-/* Hold all records from `seq` on, or end that hold with 0. */
-void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
-
 /* Return the duration of a video; 0 if the inode is not known to be one. */
 uint64_t ns_trash_video_ms(struct ns_tx *tx, const struct ns_inode *i);
-
-/* ---- replacements in two steps, in format 5: meta/names/trash_vacated.c ---- */
 
 /* `i` loses the name `t->place`, and `t` is about to be logged for that. `successor` takes the name
  * at once, or is 0. */
@@ -119,11 +114,12 @@ void ns_trash_vacate(struct ns_tx *tx, const struct trash_record *t, const struc
 void ns_trash_occupy(struct ns_tx *tx, struct trash_state *s, struct ns_name at,
                      const struct ns_inode *i);
 /* `i` loses its last name. If it was replaced under an earlier one, make `t` pending. */
-void ns_trash_check_successor(struct ns_tx *tx, const struct ns_inode *i, struct trash_record *t);
+void ns_trash_check_successor(struct ns_tx *tx, const struct trash_state *s,
+                              const struct ns_inode *i, struct trash_record *t);
 /* The record leaves the log. */
 void ns_trash_forget_vacated(struct ns_tx *tx, const struct trash_record *t);
 
-/* ---- mass changes: meta/names/trash_mass.c ---- */
+/* ---- mass changes in old logs: meta/names/trash_mass.c ---- */
 
 /* Load the record of format 5, note that the library is in use, and store it. */
 struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
@@ -135,11 +131,41 @@ void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const stru
 /* `t` is about to be logged for the loss of the content of `i`, of which `lost_bytes` are really
  * gone: begin a hold if the last hour is unusual, and mark `t` if it is held. Without `counts` it
  * begins none. True: it is turnover. */
-bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                   const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                   struct trash_record *t);
+bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
+                         const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                         struct trash_record *t);
+/* Hold all records from `seq` on, or end that hold with 0. */
+void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
+/* End the holds after mass changes. True: there may be more records to release. */
+bool ns_trash_release_mass(struct ns_tx *tx, struct trash_state *s);
 /* End the hold of the subtree that this record is from, for later changes. */
 void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq);
+
+/* ---- classes: meta/names/trash_queue.c ---- */
+
+/* Return `since_s` for a record that gets its standing now. */
+int64_t ns_trash_standing_time(const struct ns_tx *tx, const struct trash_state *s);
+/* Make the queues and the ledger follow the change of a record. `was` may be NULL. */
+void ns_trash_requeue(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
+                      const struct trash_record *t);
+/* Give a new record its standing. `policy` is the strictest of the file's. */
+void ns_trash_enter(const struct ns_tx *tx, const struct trash_state *s, enum trash_policy policy,
+                    struct trash_record *t);
+/* Correct the standings that a clock which was ahead has dated. True: there may be more. */
+bool ns_trash_redate_queues(struct ns_tx *tx, struct trash_state *s);
+/* The same for one record, which need not be in a queue. */
+void ns_trash_redate_standing(struct ns_tx *tx, struct trash_state *s,
+                              const struct trash_record *was);
+int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+/* Answer TRASH_READ_QUEUE. 1: the request names something else. Threads: any. */
+int ns_trash_read_queue(struct kv *kv, struct meta_req *r);
+
+/* ---- purging: meta/names/rule_trash_purge.c ---- */
+
+/* Apply EXPIRE, EMPTY, TRIM, YIELD or YIELD_SMALL. */
+int ns_trash_rule_sweep(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+/* Apply PURGE or DELETE. */
+int ns_trash_rule_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
 
 /* ---- records and content: meta/names/trash_keep.c ---- */
 

@@ -50,7 +50,7 @@ void ns_trash_retain_from_now(struct ns_tx *tx, uint64_t seq)
         ns_tx_store(tx, &key, &from_s);
 }
 
-struct clock_reading ns_trash_proven_time(struct ns_tx *tx, const struct trash_state *s,
+struct clock_reading ns_trash_proven_time(struct ns_tx *tx, struct trash_state *s,
                                           const struct trash_clock *clock, uint64_t running_s)
 {
     const int64_t retention_s = (int64_t)s->days * TRASH_DAY_S;
@@ -69,7 +69,19 @@ struct clock_reading ns_trash_proven_time(struct ns_tx *tx, const struct trash_s
         clock_witness_init(&witness, format_9_s > 0 ? format_9_s : 0, now);
     if (running_s > 0) /* An older mount reports none. */
         ns_tx_store(tx, &key, &witness);
+    if (running_s > 0 && s->classes.is_on)
+        trash_observe_time(&s->classes, witness.trusted.wall_s, now);
     return witness.trusted;
+}
+
+/* An owner who keeps only a week or less has asked for no report. Expiry passes what is held. */
+static bool is_protected(const struct trash_state *s, const struct trash_record *t, int64_t limit_s)
+{
+    if (!trash_is_item(t) || trash_hold_of(s, t) != TRASH_HOLD_NONE)
+        return false;
+    if (t->standing.class == RETENTION_UNEXAMINED || t->standing.since_s > limit_s)
+        return true;
+    return s->days > TRASH_DAYS_SHORT && !trash_may_yield(&s->classes, t);
 }
 
 bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
@@ -83,6 +95,8 @@ bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
         return true;
     if (t->time.s > limit_s || t->seq >= proven.serial) /* A slow clock may have dated it. */
         return false;
+    if (s->classes.is_on && is_protected(s, t, limit_s))
+        return false;
     if (!ns_trash_has_guard(tx) || ns_tx_load(tx, &key, &from_s) < 0)
         return true;
     if ((int64_t)from_s - TRASH_CLOCK_MARGIN_S >
@@ -95,6 +109,7 @@ bool ns_trash_has_expired(struct ns_tx *tx, const struct trash_state *s,
 
 struct redating {
     struct ns_tx *tx;
+    struct trash_state *s;
     struct trash_clock clock;
     unsigned seen;
 };
@@ -122,6 +137,7 @@ static int redate_item(void *arg, const uint8_t *key, size_t key_len, const uint
     } else if (t.time.s > d->clock.right_s) {
         d->clock.right_s = t.time.s;
     }
+    ns_trash_redate_standing(d->tx, d->s, &t);
     d->clock.wrong_from = t.seq + 1;
     return ++d->seen == REDATE_RECORDS_MAX;
 }
@@ -140,9 +156,10 @@ static struct trash_clock clock_from_now(struct ns_tx *tx, const struct trash_st
 
 bool ns_trash_redate(struct ns_tx *tx, struct trash_state *s, bool is_confirmed)
 {
-    struct redating d = { .tx = tx, .clock = ns_trash_clock(tx, s) };
+    struct redating d = { .tx = tx, .s = s, .clock = ns_trash_clock(tx, s) };
     struct ns_key from, to;
     struct ns_time right;
+    bool has_more;
 
     if (is_confirmed && tx->now.s > 0 && tx->now.s <= INT64_MAX / 2)
         d.clock = clock_from_now(tx, s);
@@ -154,8 +171,12 @@ bool ns_trash_redate(struct ns_tx *tx, struct trash_state *s, bool is_confirmed)
     from = ns_key_u64(NS_T_TRASH_LOG, d.clock.wrong_from);
     to = ns_key_u64(NS_T_TRASH_LOG, d.clock.wrong_to);
     (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, redate_item, &d));
-    if (d.seen < REDATE_RECORDS_MAX)
+    /* The queues get an entry of their own, because a scan does not see this one's changes. */
+    has_more = d.seen == REDATE_RECORDS_MAX;
+    if (s->classes.is_on)
+        has_more = d.seen > 0 || ns_trash_redate_queues(tx, s);
+    if (!has_more)
         d.clock.wrong_from = d.clock.wrong_to = 0;
     clock_store(tx, &d.clock);
-    return d.seen == REDATE_RECORDS_MAX;
+    return has_more;
 }

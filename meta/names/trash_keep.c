@@ -86,6 +86,7 @@ void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_re
     trash_count(s, t, 1);
     ns_tx_store(tx, &key, t);
     count_small(tx, was, t);
+    ns_trash_requeue(tx, s, was, t);
     if (!was_held || is_held)
         return;
     s->expire_from = t->seq < s->expire_from ? t->seq : s->expire_from;
@@ -443,6 +444,8 @@ int ns_trash_read(struct kv *kv, struct meta_req *r)
         err = read_list(kv, r, TRASH_READ_PENDING, NS_T_TRASH_PENDING, pending_item);
     if (err == 1)
         err = read_records(kv, r);
+    if (err == 1)
+        err = ns_trash_read_queue(kv, r);
     if (err != 1)
         return err;
     return key_of(r, &key) ? kv_get(kv, key.b, key.len, &r->bytes) : -ENODATA;

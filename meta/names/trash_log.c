@@ -206,6 +206,19 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
     append(tx, &s, &t);
 }
 
+/* `t` is about to be logged for the loss of the content of `i`. The other arguments and the result
+ * are those of ns_trash_guess_mass(). */
+static bool note_loss(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
+                      const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                      struct trash_record *t)
+{
+    if (!s->classes.is_on)
+        return ns_trash_guess_mass(tx, s, in, i, lost_bytes, counts, t);
+    if (in->policy == TRASH_POLICY_HOLD && trash_is_item(t))
+        t->flags |= TRASH_F_POLICY;
+    return false;
+}
+
 /* The same bytes under the same name are no loss. */
 static bool is_replaced_by_twin(struct ns_tx *tx, const struct ns_inode *i,
                                 const struct ns_inode *successor)
@@ -228,13 +241,13 @@ static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_
         ns_age_replaced(tx, i, successor);
     t->flags = TRASH_F_KEPT;
     t->bytes = i->attr.content == NS_CONTENT_CHUNKS ? i->attr.data_bytes : 0;
-    is_turnover = ns_trash_lost(tx, s, &p->in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t);
+    is_turnover = note_loss(tx, s, &p->in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t);
     if (i->attr.content != NS_CONTENT_NONE || S_ISREG(i->attr.mode))
         ns_trash_replaced(tx, s, i, successor != NULL ? successor->attr.ino : 0, false,
                           checks_videos(p) ? t : NULL);
-    /* A recorder may rename each clip, and begin the next one under the same name. */
     if (checks_videos(p) && (!is_turnover || trash_is_older(tx->now, &i->attr)))
-        ns_trash_check_successor(tx, i, t);
+        ns_trash_check_successor(tx, s, i, t);
+    ns_trash_enter(tx, s, p->in.policy, t);
 }
 
 void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
@@ -460,9 +473,10 @@ static void log_version(struct ns_tx *tx, struct trash_state *s, const struct ns
         is_append(e, i))
         is_loss = i->attr.size > 0 && !is_repeated;
     if (is_loss)
-        (void)ns_trash_lost(tx, s, &p->in, i, is_same ? 0 : overwritten_bytes(tx, e, i),
-                            i->attr.size > 0 && !is_repeated && !is_same, &t);
+        (void)note_loss(tx, s, &p->in, i, is_same ? 0 : overwritten_bytes(tx, e, i),
+                        i->attr.size > 0 && !is_repeated && !is_same, &t);
     ns_trash_replaced(tx, s, i, i->attr.ino, is_append(e, i), checks_videos(p) ? &t : NULL);
+    ns_trash_enter(tx, s, p->in.policy, &t);
     append(tx, s, &t);
 }
 

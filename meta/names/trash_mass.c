@@ -1,4 +1,5 @@
-/* Detects mass changes, by the history of each subtree (meta/model/trash_subtree.h).
+/* Replays the holds after mass changes of a trash without classes (meta/model/trash_standing.h).
+ * The purges in such a log name no records, and so depend on them.
  *
  * Happy path: a loss is offered to the directories of its subtree, the deepest first, and ends at
  * the first whose history explains it. What the top directory cannot explain may begin a hold of
@@ -7,6 +8,7 @@
 
 #include "common/base/array.h"
 #include "common/base/err.h"
+#include "meta/names/trash_age.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -73,7 +75,7 @@ static bool is_guessed(const struct ns_subtrees *in)
 
 void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *i)
 {
-    if (uses_format_3(tx, s))
+    if (!s->classes.is_on && uses_format_3(tx, s))
         trash_note_made(s, tx->now, &i->attr);
 }
 
@@ -82,6 +84,8 @@ void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const stru
 {
     struct trash_library l;
 
+    if (s->classes.is_on)
+        return;
     if (!ns_trash_has_subtrees(tx) || tx->is_restoring || bytes == 0 || !is_guessed(to))
         return;
     l = ns_trash_library(tx, s);
@@ -287,9 +291,9 @@ static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const 
     return v->origin.is_turnover && trash_subtree_is_active(&v->top);
 }
 
-bool ns_trash_lost(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                   const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                   struct trash_record *t)
+bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
+                         const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                         struct trash_record *t)
 {
     const bool obeys_policy = !tx->is_restoring || ns_trash_holds_undone(tx);
     struct verdict v = { .tx = tx, .s = s };
@@ -331,4 +335,89 @@ void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq)
     h.hold_epoch = 0;
     memset(h.losses, 0, sizeof(h.losses));
     ns_tx_store(tx, &history, &h);
+}
+
+/* ---- the hold of cluster format 3 ---- */
+
+struct hold_change {
+    struct ns_tx *tx;
+    struct trash_state *s;
+    uint64_t hold_from;
+};
+
+static int recount_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                        size_t value_len)
+{
+    struct hold_change *c = arg;
+    const uint64_t before = c->s->hold_from;
+    struct trash_record t;
+    int r;
+
+    (void)kv_batch_find(c->tx->batch, key, key_len, &value, &value_len);
+    r = ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t);
+    if (r < 0)
+        return r;
+    trash_count(c->s, &t, -1);
+    c->s->hold_from = c->hold_from;
+    trash_count(c->s, &t, 1);
+    c->s->hold_from = before;
+    return 0;
+}
+
+void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq)
+{
+    struct ns_key from = ns_key_u64(NS_T_TRASH_LOG, seq != 0 ? seq : s->hold_from);
+    struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all);
+    struct hold_change c = { tx, s, seq };
+
+    (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, recount_item, &c));
+    s->hold_from = seq;
+}
+
+/* ---- releasing ---- */
+
+struct mass_release {
+    struct ns_tx *tx;
+    struct trash_state *s;
+    unsigned count;
+    bool has_policy_hold;
+};
+
+static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                             size_t value_len)
+{
+    struct mass_release *m = arg;
+    struct trash_record was, t;
+    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &was) : -VS_ECORRUPT;
+
+    if (r < 0 || !trash_is_item(&was))
+        return r;
+    m->has_policy_hold = m->has_policy_hold || (was.flags & TRASH_F_POLICY) != 0;
+    if ((was.flags & TRASH_F_MASS) == 0)
+        return 0;
+    t = was;
+    t.flags &= (uint8_t)~TRASH_F_MASS;
+    ns_trash_put(m->tx, m->s, &was, &t);
+    ns_trash_retain_from_now(m->tx, t.seq);
+    (void)ns_age_expect(m->tx, trash_kept_ino(&t));
+    ns_trash_release_subtree(m->tx, t.seq);
+    return ++m->count == TRASH_SCAN_MAX;
+}
+
+bool ns_trash_release_mass(struct ns_tx *tx, struct trash_state *s)
+{
+    struct ns_key all = ns_key(NS_T_TRASH_LOG);
+    struct mass_release m = { .tx = tx, .s = s };
+
+    if (ns_trash_has_subtrees(tx))
+        (void)ns_tx_keep_error(tx, ns_tx_scan(tx, &all, mass_release_item, &m));
+    if (m.count == TRASH_SCAN_MAX)
+        return true;
+    if (s->hold_from < TRASH_FROM_POLICY) /* Expiry does not pass this record. */
+        ns_trash_retain_from_now(tx, s->hold_from);
+    ns_trash_hold_from(tx, s, 0);
+    memset(s->losses, 0, sizeof(s->losses));
+    s->expire_from = s->yield_from = 0;
+    s->hold_from = m.has_policy_hold ? TRASH_FROM_POLICY : 0;
+    return false;
 }

@@ -113,10 +113,6 @@ void trash_alarm_decide(struct trash_held *const *held, size_t count, struct tra
 
         VS_ASSERT(h->is_damaged || h->is_mass || h->is_policy);
         ret->held_cause = first_cause(ret->held_cause, h->is_mass, h->is_policy);
-        if (h->is_policy)
-            ret->policy_bytes += h->bytes;
-        else
-            ret->other_bytes += h->bytes;
         if (h->is_alarm) {
             ret->cause = first_cause(ret->cause, is_mass && h->is_mass, h->is_policy);
             widen_alarm(ret, h);
@@ -125,16 +121,4 @@ void trash_alarm_decide(struct trash_held *const *held, size_t count, struct tra
             ret->quiet_last_copies += !is_draft_or_duplicate(h);
         }
     }
-}
-
-/* The state has no sum for archives, but shows which kind of hold may have grown since. */
-uint64_t trash_alarm_archive_bytes(const struct trash_alarm *last, const struct trash_state *now)
-{
-    const bool is_mass_change = now->hold_from != TRASH_FROM_POLICY;
-
-    if (now->hold_from == 0)
-        return 0;
-    if (is_mass_change)
-        return last->policy_bytes < now->held_bytes ? last->policy_bytes : now->held_bytes;
-    return last->other_bytes < now->held_bytes ? now->held_bytes - last->other_bytes : 0;
 }

@@ -37,14 +37,11 @@ struct trash_alarm {
     enum trash_hold held_cause; /* like `cause`, but of all held files */
     uint64_t quiet_bytes;       /* held without an alarm */
     uint64_t quiet_last_copies; /* such files that are not known to be drafts or duplicates */
-    uint64_t policy_bytes, other_bytes; /* held by the policy `hold`, and for other reasons */
 };
 
 /* Return TRIVIAL, UNSETTLED, EXPECTED, or else LOST. */
 enum trash_fate trash_fate_by_age(const struct trash_record *t, const struct trash_age *age);
 /* `held` has all held records, in the order of the log. */
 void trash_alarm_decide(struct trash_held *const *held, size_t count, struct trash_alarm *ret);
-/* Return the bytes that archives hold in the state `now`, which may be newer than `last`. */
-uint64_t trash_alarm_archive_bytes(const struct trash_alarm *last, const struct trash_state *now);
 
 #endif

@@ -84,6 +84,11 @@ struct verdict_facts {
     /* ---- the trash; only a mount reads it ---- */
     uint32_t trash_days; /* 0: deleting frees space at once */
     uint64_t trash_bytes, trash_held_bytes;
+    uint64_t trash_protected_bytes; /* that cannot give way now */
+    /* The last copies, if space is so short that they will go early, and for how long all are safe.
+     */
+    uint64_t trash_endangered_files, trash_endangered_bytes;
+    int64_t trash_safe_for_s;
     uint64_t trash_quiet_bytes;       /* held without an alarm */
     uint64_t trash_quiet_last_copies; /* such files that may be last copies */
     uint64_t room_bytes;              /* for new files, if the trash were empty */
@@ -130,5 +135,8 @@ const char *verdict_state_text(enum verdict_state state);
 /* Set the member `tolerates`, if it is known (meta/report/tolerance_report.h). Its `machines` takes
  * the metadata into account, and `data_machines` does not. */
 void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *report);
+#define VERDICT_SIZE_BYTES 24
+/* Write a size for a sentence, such as "1.5 GiB". Returns `ret`. */
+const char *verdict_size_text(uint64_t bytes, char ret[VERDICT_SIZE_BYTES]);
 
 #endif

@@ -1,6 +1,7 @@
 /* verdict_disks: the rules about disks and buckets, and their free space. */
 #include "meta/report/nodes_report.h"
 #include "meta/report/verdict_impl.h"
+#include <ctype.h>
 #include <string.h>
 
 #define LOSSES_SURVIVED 2 /* by a chunk on five nodes */
@@ -236,6 +237,7 @@ void verdict_rule_node_full(const struct verdict_facts *f, struct problem_list *
     const struct verdict_group full = verdict_nodes_with(f, "full");
     const bool is_repair_stuck =
         verdict_degraded_chunks(f) > 0 && f->repair.failed + f->repair.blocked > 0;
+    char notice[VERDICT_SUMMARY_BYTES] = "";
 
     if (full.count == 0 || (larger_nodes_take_over(f) && !is_repair_stuck))
         return;
@@ -244,6 +246,10 @@ void verdict_rule_node_full(const struct verdict_facts *f, struct problem_list *
         problem_add_consequence(p, "Some files have reduced redundancy, and their repair has no "
                                    "space");
     problem_add_consequence(p, "New files may be refused");
+    if (verdict_remark_on_trash(f, notice)) {
+        notice[0] = (char)toupper((unsigned char)notice[0]);
+        problem_add_consequence(p, "%s", notice);
+    }
     verdict_remedy_free_space(f, p);
     verdict_remedy_add_disk(f, p, "Otherwise");
 }

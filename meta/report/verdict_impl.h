@@ -141,6 +141,9 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
 /* ---- meta/report/verdict_remark.c ---- */
 
 /* Write the summary of a library without a fault. */
+/* Append the notice that precedes the loss of last copies, if one is due. `remark` has
+ * VERDICT_SUMMARY_BYTES. */
+bool verdict_remark_on_trash(const struct verdict_facts *f, char *remark);
 void verdict_write_remark(const struct verdict_facts *f, char ret[VERDICT_SUMMARY_BYTES]);
 
 /* Advise the repair of the lost files from a mirror. False: there is none. */

@@ -78,19 +78,14 @@ void verdict_tolerance_to_json(const struct verdict_facts *f, struct vs_json *re
 
 static void add_conversion_remedy(const struct verdict_facts *f, struct problem_list *p)
 {
-    static const char *const units[] = { "KiB", "MiB", "GiB", "TiB" };
     const struct tolerance *t = verdict_chunk_tolerance(f);
-    double size = (double)t->extra_bytes / 1024;
-    char scheme[VS_FORM_BYTES];
-    unsigned unit = 0;
+    char scheme[VS_FORM_BYTES], size[VERDICT_SIZE_BYTES];
 
-    for (; size >= 1024 && unit + 1 < sizeof(units) / sizeof(units[0]); unit++)
-        size /= 1024;
     vs_redundancy_to_text(&t->scheme, scheme);
     problem_add_remedy(p,
                        "Add disks on other machines. Or, to store the files as %s, which takes "
-                       "%.1f %s more disk space, run%s:",
-                       scheme, size, units[unit],
+                       "%s more disk space, run%s:",
+                       scheme, verdict_size_text(t->extra_bytes, size),
                        f->mountpoint != NULL ? "" : " where the library is mounted");
     problem_add_command(p, "vstackfs redundancy config cold=%s", scheme);
     verdict_add_mount_option(f, p);

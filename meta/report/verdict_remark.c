@@ -1,5 +1,6 @@
 /* verdict_remark: the one sentence about a library that has no fault. The most useful remark that
  * applies is chosen. */
+#include "common/base/time_span.h"
 #include "meta/report/verdict_impl.h"
 #include <stdarg.h>
 #include <stdio.h>
@@ -18,7 +19,34 @@ PROBLEM_FORMAT(2) static bool append(char *remark, const char *fmt, ...)
     return true;
 }
 
+const char *verdict_size_text(uint64_t bytes, char ret[VERDICT_SIZE_BYTES])
+{
+    static const char *const units[] = { "KiB", "MiB", "GiB", "TiB" };
+    double size = (double)bytes / 1024;
+    unsigned unit = 0;
+
+    for (; size >= 1024 && unit + 1 < sizeof(units) / sizeof(units[0]); unit++)
+        size /= 1024;
+    snprintf(ret, VERDICT_SIZE_BYTES, "%.1f %s", size, units[unit]);
+    return ret;
+}
+
 /* Each of these returns whether it has made a remark. */
+
+bool verdict_remark_on_trash(const struct verdict_facts *f, char *remark)
+{
+    char size[VERDICT_SIZE_BYTES], span[TIME_SPAN_BYTES];
+
+    if (f->trash_endangered_files == 0)
+        return false;
+    append(remark, "space is short, so %llu deleted file%s (%s) may leave the trash for good, ",
+           (unsigned long long)f->trash_endangered_files, plural(f->trash_endangered_files),
+           verdict_size_text(f->trash_endangered_bytes, size));
+    if (f->trash_safe_for_s <= 0)
+        return append(remark, "from now on; see vstackfs trash ls");
+    return append(remark, "beginning in %s; see vstackfs trash ls",
+                  time_span_text((uint64_t)f->trash_safe_for_s, span));
+}
 
 static bool remark_on_obstacles(const struct verdict_facts *f, char *remark)
 {
@@ -92,8 +120,8 @@ void verdict_write_remark(const struct verdict_facts *f, char ret[VERDICT_SUMMAR
     const uint64_t minutes = m != NULL ? maintenance_minutes_left(m, f->now_s) : 0;
 
     ret[0] = '\0';
-    if (!remark_on_obstacles(f, ret) && !remark_on_layout(f, ret) &&
-        !remark_on_lesser_matters(f, ret))
+    if (!verdict_remark_on_trash(f, ret) && !remark_on_obstacles(f, ret) &&
+        !remark_on_layout(f, ret) && !remark_on_lesser_matters(f, ret))
         append(ret, "all is well");
     if (minutes > 0)
         append(ret, "; %s is in maintenance for at most %llu more minute%s", m->name,

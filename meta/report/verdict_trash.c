@@ -9,10 +9,10 @@
 static const char *hold_reason(const struct verdict_facts *f)
 {
     if (f->is_mass_change)
-        return "An unusual share of the library was deleted or rewritten";
+        return "Many older files were deleted or rewritten";
     if (f->is_policy_hold)
         return "Files in a directory with the policy hold were deleted or rewritten";
-    return "A video was replaced by one that looks damaged";
+    return "A video or photo was replaced by one that looks damaged";
 }
 
 /* Append the folder with the held files to a command; it is "" for the whole library. */
@@ -76,6 +76,8 @@ static void remedy_empty_trash(const struct verdict_facts *f, struct problem_lis
 
 void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_list *p)
 {
+    char size[VERDICT_SIZE_BYTES];
+
     if (f->repair.has_deletion_hold) {
         problem_add_remedy(p, "Remove other programs' data from the disks, or end the deletion "
                               "hold; until then, deleting files frees nothing.");
@@ -83,6 +85,12 @@ void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_lis
     }
     if (f->trash_bytes > f->trash_held_bytes)
         remedy_empty_trash(f, p, "Deleted files take space in the trash. To free it,");
+    if (f->trash_protected_bytes > f->trash_held_bytes)
+        problem_add_remedy(p,
+                           "%s of them may be last copies, and stay for a week. To free only one "
+                           "folder, add its path to that command. A recorder's folder should have "
+                           "the trash policy no-hold.",
+                           verdict_size_text(f->trash_protected_bytes - f->trash_held_bytes, size));
     if (f->trash_held_bytes > 0) {
         problem_add_remedy(p, "Held files take space until you release them. To see them, run:");
         problem_add_command(p, "vstackfs trash ls");

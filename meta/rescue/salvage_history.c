@@ -254,14 +254,15 @@ static int trash_retention_adopt(struct salvage *s, const struct salvage *other)
     struct salvage_mark *mark = &s->history.mark;
     struct trash_state ours, theirs;
     const int r = trash_state_load(s->rebuild.ns, &ours);
-    const bool has_default = r == 0 && mark->has_lost_settings && ours.days == TRASH_DAYS_DEFAULT;
+    const bool has_default = r == 0 && mark->has_lost_settings &&
+                             (ours.days == TRASH_DAYS_DEFAULT || ours.days == TRASH_DAYS_SHORT);
 
     if (other->history.mark.has_lost_settings || trash_state_load(other->rebuild.ns, &theirs) < 0)
         return 0;
     mark->has_lost_settings = false;
     if (r == -ENOENT && theirs.days > 0)
         return trash_retention_set(s, theirs.days);
-    if (has_default && theirs.days > TRASH_DAYS_DEFAULT)
+    if (has_default && theirs.days > ours.days)
         return trash_retention_set(s, theirs.days);
     return 0;
 }

@@ -18,6 +18,7 @@
 #include "meta/model/name.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/names/read.h"
+#include "meta/model/trash_op.h"
 #include <string.h>
 #include <sys/stat.h>
 

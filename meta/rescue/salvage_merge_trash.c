@@ -8,6 +8,7 @@
 #include "meta/model/trash_age.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_merge.h"
+#include "meta/model/trash_op.h"
 #include <sys/stat.h>
 
 /* One item of their trash. */

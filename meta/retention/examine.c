@@ -117,7 +117,7 @@ static enum retention_class class_of(enum retention_reason reason)
 {
     if (reason == RETENTION_REASON_NONE)
         return RETENTION_LAST_COPY;
-    if (reason == RETENTION_REASON_SUCCESSOR)
+    if (reason == RETENTION_REASON_SUCCESSOR || reason == RETENTION_REASON_DUPLICATE)
         return RETENTION_REPLACED;
     return RETENTION_ROUTINE;
 }
@@ -192,7 +192,8 @@ struct retention_verdict retention_examine(const struct retention_record *r,
     v.item.since_s = retention_ledger_entry_time(ledger, now_s);
     if (r->policy == RETENTION_POLICY_HOLD)
         apply_archive_policy(&v, facts);
-    v.is_alarm = v.item.hold != RETENTION_HOLD_NONE && v.item.class != RETENTION_ROUTINE;
+    v.is_alarm = v.item.hold != RETENTION_HOLD_NONE && v.item.class != RETENTION_ROUTINE &&
+                 v.reason != RETENTION_REASON_DUPLICATE;
     /* What has an alarm of its own does not count for another. */
     v.item.is_in_stock = v.item.is_in_stock && !v.is_alarm;
     v.item.is_media = v.item.is_in_stock && is_media(&r->file);

@@ -38,8 +38,7 @@ enum retention_reason {
     RETENTION_REASON_TRIVIAL, /* empty, or a file manager's own */
     RETENTION_REASON_POLICY,  /* `no-hold`, or a marked cache */
     RETENTION_REASON_DRAFT,
-    /* Its purge must name the twin's version. If that is gone, examine the record again. */
-    RETENTION_REASON_DUPLICATE,
+    RETENTION_REASON_DUPLICATE, /* It counts as replaced, by its twin. */
     RETENTION_REASON_TURNOVER,
     RETENTION_REASON_SUCCESSOR,
 };
@@ -54,8 +53,7 @@ struct retention_verdict {
 
 /* Return when a record is first worth the search for its facts. */
 int64_t retention_examine_time(const struct retention_record *r);
-/* `ledger` is the one that the item will be in.
- * NEEDSWORK: the keeper is to call it. */
+/* `ledger` is the one that the item will be in. */
 struct retention_verdict retention_examine(const struct retention_record *r,
                                            const struct retention_facts *facts,
                                            const struct retention_ledger *ledger, int64_t now_s);

@@ -20,13 +20,10 @@ struct retention_ledger {
     int64_t report_s, earlier_report_s;
 };
 
-/* NEEDSWORK: the keeper is to call it. */
 void retention_ledger_add(struct retention_ledger *l, const struct retention_item *item);
-/* NEEDSWORK: the keeper is to call it. */
 void retention_ledger_remove(struct retention_ledger *l, const struct retention_item *item);
 /* A report was delivered, or shown in `status` if there is no alert address. No item may have been
- * examined since retention_report_of() gave its figures.
- * NEEDSWORK: the keeper is to call it. */
+ * examined since retention_report_of() gave its figures. */
 void retention_ledger_note_report(struct retention_ledger *l, int64_t now_s);
 
 /* Return `since_s` for a new item: one that no report can seem to have counted. */
@@ -43,8 +40,7 @@ uint64_t retention_writable_bytes(const struct retention_ledger *l, uint64_t fre
 uint64_t retention_df_bytes(const struct retention_ledger *l, uint64_t free_bytes);
 /* The same for a path in a recorder's folder, or under `no-hold`. A recorder fills what `df` shows,
  * so this leaves out what others have deleted and cannot give way yet. `own_bytes` is the trash of
- * that folder that is not routine.
- * NEEDSWORK: the keeper is to call it. */
+ * that folder that is not routine. */
 uint64_t retention_recorder_df_bytes(const struct retention_ledger *l, uint64_t free_bytes,
                                      uint64_t own_bytes, int64_t now_s);
 

@@ -15,28 +15,9 @@ void retention_stock_add(struct retention_stock *s, const struct retention_item 
         retention_window_add(&s->media, item->since_s, item->bytes);
 }
 
-void retention_stock_remove(struct retention_stock *s, const struct retention_item *item)
-{
-    if (!item->is_in_stock)
-        return;
-    retention_window_remove(&s->all, item->since_s, item->bytes);
-    if (item->is_media)
-        retention_window_remove(&s->media, item->since_s, item->bytes);
-}
-
-void retention_stock_clear(struct retention_stock *s)
-{
-    *s = (struct retention_stock){ 0 };
-}
-
 int64_t retention_stock_begin(int64_t now_s)
 {
     return (now_s - RETENTION_MONTH_S) / RETENTION_DAY_S * RETENTION_DAY_S;
-}
-
-bool retention_stock_needs_check(const struct retention_stock *s, int64_t now_s)
-{
-    return retention_window_sum(&s->all, retention_stock_begin(now_s)).files >= HALF_FILES_MIN;
 }
 
 bool retention_stock_is_mass(const struct retention_stock *s, struct retention_tally remaining,

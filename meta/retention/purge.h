@@ -45,8 +45,7 @@ struct retention_plan {
 /* Return the free space below which items of this class give way. */
 uint64_t retention_free_target(const struct retention_ledger *l, const struct retention_space *s,
                                enum retention_class class);
-/* `pages` is indexed by class. That of RETENTION_UNEXAMINED is not read.
- * NEEDSWORK: the keeper is to call it. */
+/* `pages` is indexed by class. That of RETENTION_UNEXAMINED is not read. */
 void retention_plan_purge(const struct retention_ledger *l, const struct retention_space *s,
                           const struct retention_settings *settings,
                           const struct retention_page pages[RETENTION_CLASSES], int64_t now_s,

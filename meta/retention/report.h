@@ -21,8 +21,7 @@ struct retention_report {
     uint64_t protected_bytes; /* of the trash, which only `trash empty` or a release can free now */
 };
 
-/* `oldest` is the first item in the queue of last copies, or NULL.
- * NEEDSWORK: the keeper is to call it. */
+/* `oldest` is the first item in the queue of last copies, or NULL. */
 struct retention_report retention_report_of(const struct retention_ledger *l,
                                             const struct retention_space *s, uint32_t days,
                                             const struct retention_item *oldest, int64_t now_s);

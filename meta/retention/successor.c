@@ -91,6 +91,12 @@ static bool is_cipher_by_size(const struct retention_file *lost, const struct re
            next->size - lost->size <= CIPHER_TRAILER_MAX;
 }
 
+static bool is_simultaneous(const struct retention_record *r, const struct retention_candidate *c)
+{
+    return c->arrived_s >= r->left_s - RETENTION_HOUR_S &&
+           c->arrived_s <= r->left_s + RETENTION_HOUR_S;
+}
+
 /* Damage to a later version is judged with the record of the version that it has hit. */
 static enum match match_version(enum retention_succession content)
 {
@@ -125,14 +131,25 @@ static enum match match_candidate(const struct retention_record *r,
         return MATCH_DAMAGE;
 
     /* The names have nothing in common, so the times must, and one file explains only one loss. */
-    const bool is_simultaneous = c->arrived_s >= r->left_s - RETENTION_HOUR_S &&
-                                 c->arrived_s <= r->left_s + RETENTION_HOUR_S;
-
-    if (!is_simultaneous || c->is_taken)
+    if (!is_simultaneous(r, c) || c->is_taken)
         return MATCH_NONE;
     if (may_be_cipher && is_cipher_by_size(lost, next))
         return MATCH_DAMAGE;
     return MATCH_NONE;
+}
+
+bool retention_may_succeed(const struct retention_record *lost, const struct retention_candidate *c)
+{
+    const struct retention_file *old = &lost->file, *next = &c->file;
+
+    if (c->arrived_s < lost->left_s - RETENTION_MONTH_S)
+        return false;
+    if (is_conversion(old, next) || is_cipher_by_name(old, next))
+        return true;
+    if (is_simultaneous(lost, c) && !c->is_taken && is_cipher_by_size(old, next))
+        return true;
+    return old->duration_ms > 0 &&
+           retention_is_same_release(old->name, old->name_len, next->name, next->name_len);
 }
 
 struct retention_successor retention_find_successor(const struct retention_record *lost,

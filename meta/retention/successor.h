@@ -39,6 +39,10 @@ struct retention_successor {
     bool has_same_name;
 };
 
+/* Say by names, sizes and times alone whether a file of another name could be the successor, so
+ * that only such files need to be parsed. */
+bool retention_may_succeed(const struct retention_record *lost,
+                           const struct retention_candidate *c);
 /* `candidates` should include the files whose names begin with the lost one's stem, and those that
  * arrived within an hour of its loss. Others do no harm. */
 struct retention_successor retention_find_successor(const struct retention_record *lost,

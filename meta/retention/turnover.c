@@ -77,6 +77,31 @@ void retention_flow_receive(struct retention_flow *f, const struct retention_fil
     d->intake_bytes += file->size;
 }
 
+void retention_flow_set_intake(struct retention_flow *f, const struct retention_flow *intake)
+{
+    for (size_t n = 0; n < RETENTION_FLOW_DAYS; n++) {
+        const struct retention_flow_day *from = &intake->days[n];
+        struct retention_flow_day *d = open_day(f, from->day * RETENTION_DAY_S);
+
+        if (d == NULL || from->intake_files == 0)
+            continue;
+        d->hours = from->hours;
+        d->intake_files = from->intake_files;
+        d->intake_bytes = from->intake_bytes;
+    }
+}
+
+bool retention_flow_note_turnover(struct retention_flow *f, const struct retention_record *lost)
+{
+    struct retention_flow_day *d = open_day(f, lost->left_s);
+
+    if (d == NULL)
+        return false;
+    d->turnover_bytes += lost->file.size;
+    lower_age(&d->youngest_s, lost->left_s - lost->file.written_s);
+    return true;
+}
+
 bool retention_flow_is_recorder(const struct retention_flow *f, int64_t time_s)
 {
     return summarize_flow(f, time_s).recording_days >= RECORDING_DAYS_MIN;
@@ -115,12 +140,5 @@ bool retention_flow_take_turnover(const struct retention_recorder *recorder,
         return false;
     if ((!is_pruned && !is_due(&sum, age_s)) || PX_MUTANT == 104)
         return false;
-
-    struct retention_flow_day *d = open_day(recorder->flow, lost->left_s);
-
-    if (d == NULL)
-        return false;
-    d->turnover_bytes += lost->file.size;
-    lower_age(&d->youngest_s, age_s);
-    return true;
+    return retention_flow_note_turnover(recorder->flow, lost);
 }

@@ -1,10 +1,9 @@
 /* turnover: recognizes a recorder that has no policy, and the clips that it prunes.
  *
  * A folder is a recorder's if it has received 20 files a day, in four different hours, on three of
- * its last 31 days. The caller keeps a flow for each directory that is not named after a date or
- * number (trash_is_dated()), and passes a new file to those of all its ancestors. A loss belongs to
- * the nearest ancestor that is a recorder's. A library without flows gets them from its files of
- * the last 31 days, in any order.
+ * its last 31 days. Directories that are named after a date or number (trash_is_dated()), and all
+ * below them, belong to the folder above. Other directories are folders of their own, so that a
+ * camera's clips excuse no deletion beside it.
  *
  * This is a guess. If a recorder's folder is deleted from its oldest clip on, over many hours, up
  * to 1.5 times a month's intake passes for turnover, and on full disks whatever frees 5 % of them.
@@ -38,11 +37,13 @@ struct retention_recorder {
 };
 
 /* Count a new file. Leave out successors and overwrites: pass it when the losses of its hour are
- * examined.
- * NEEDSWORK: the keeper is to call it. */
+ * examined. */
 void retention_flow_receive(struct retention_flow *f, const struct retention_file *file);
-/* NEEDSWORK: the keeper is to call it. */
 bool retention_flow_is_recorder(const struct retention_flow *f, int64_t time_s);
+/* Replace the intake of `f` with that of `intake`, and keep its turnover. */
+void retention_flow_set_intake(struct retention_flow *f, const struct retention_flow *intake);
+/* Count a deletion that is known to be turnover. False: its day has dropped out. */
+bool retention_flow_note_turnover(struct retention_flow *f, const struct retention_record *lost);
 /* Say whether a deletion without a successor is turnover, and if so, count it. */
 bool retention_flow_take_turnover(const struct retention_recorder *recorder,
                                   const struct retention_record *lost);

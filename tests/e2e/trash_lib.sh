@@ -40,6 +40,13 @@ run_days() {
     done
 }
 
+# run_hours COUNT: the same, and the keeper finishes what is due then. After two hours, all changes are examined.
+run_hours() {
+    set_clock $((hours += $1)) $((running += $1))
+    trash config >/dev/null
+    run_workers
+}
+
 run_until() { # COMMAND...
     local deadline=$((SECONDS + PATIENCE_S))
     until "$@"; do

@@ -158,7 +158,7 @@ def delete(b):
     shows(b, "#selection", "2 selected")
     b.keys(DELETE)
     form_opens(b, "Delete 2 items?")
-    shows(b, "dialog.form", "from the trash for up to 7 days")
+    shows(b, "dialog.form", "from the trash for up to 365 days")
     check_readable(b, "delete")
     b.keys(ENTER)  # The focus starts on "Cancel".
     form_closes(b)

@@ -102,7 +102,7 @@ def photos(b):
         b.click(f'[aria-label="Select {name}"]')
     look(b, "photos")
     press(b, "#delete")
-    shows(b, "dialog.form", "for up to 7 days")
+    shows(b, "dialog.form", "for up to 365 days")
     look(b, "delete")
     press(b, "dialog.form [type=submit]")
     shows(b, "#notice", "Moved 2 items to the trash")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -27,6 +27,7 @@
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
+# classes.tar.xz is a data directory whose trash has each class and a mass change; its manifest is the tree before the deletions.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -478,8 +479,27 @@ make_damaged() {
     tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - damaged mirror | xz -9 >"$OUT/damaged.tar.xz"
 }
 
+make_classes() {
+    local n
+    set_clock 0
+    VSTACK_TRASH_DAYS=3650 mount_with_clock
+    mkdir "$MNT"/{photos,work}
+    for n in $(seq 100); do echo "$n" >"$MNT/photos/$n.jpg"; done
+    lines 1 3000 | tee "$MNT/work/duplicate.ts" >"$MNT/work/twin.ts"
+    lines 2 3000 >"$MNT/work/last.ts"
+    touch -d 2020-02-02 "$MNT"/*/*
+    echo draft >"$MNT/work/draft.txt"
+    (cd "$MNT" && find . -type f -exec sha256sum {} + | sort -k 2) >"$OUT/classes.manifest"
+    rm "$MNT"/photos/* "$MNT"/work/{duplicate.ts,last.ts,draft.txt}
+    run_hours 2
+    status_is .trash.held_files 100
+    vs_umount
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - classes | xz -9 >"$OUT/classes.tar.xz"
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

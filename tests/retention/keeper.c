@@ -48,9 +48,25 @@ static void enqueue_unexamined(struct world *w, struct file *f)
     enqueue(w, f);
 }
 
+static void stock_remove(struct retention_stock *s, const struct retention_item *item)
+{
+    if (item->is_in_stock)
+        retention_window_remove(&s->all, item->since_s, item->bytes);
+    if (item->is_media)
+        retention_window_remove(&s->media, item->since_s, item->bytes);
+}
+
+static void leave_stock(struct world *w, struct file *f)
+{
+    stock_remove(&f->folder->top->stock, &f->item);
+    stock_remove(&w->stock, &f->item);
+    f->item.is_in_stock = f->item.is_media = false;
+}
+
 static void take_from_trash(struct world *w, struct file *f)
 {
     dequeue(w, f);
+    leave_stock(w, f);
     f->is_trashed = false;
     f->original->trashed_copies--;
     w->trash_bytes -= f->item.bytes;
@@ -144,7 +160,6 @@ static struct retention_verdict examine_file(struct world *w, struct file *f, bo
 
     if (v.successor != NULL)
         files[v.successor - candidates]->is.is_taken = true;
-    f->twin = v.reason == RETENTION_REASON_DUPLICATE ? copy : NULL;
     w->result->examinations++;
     return v;
 }
@@ -173,7 +188,7 @@ static void count_stock(struct world *w, const struct file *f)
 
     retention_stock_add(&top->stock, &f->item);
     retention_stock_add(&w->stock, &f->item);
-    if (!retention_stock_needs_check(&w->stock, w->now_s))
+    if (!retention_stock_is_mass(&w->stock, (struct retention_tally){ 0 }, w->now_s))
         return;
     for (size_t n = 0; n < TOPS; n++)
         library.files += w->tops[n].present.files;
@@ -264,12 +279,6 @@ static void report_if_due(struct world *w)
 
 static void purge_file(struct world *w, struct file *f)
 {
-    /* The journal refuses the purge of a duplicate whose twin has changed. */
-    if (f->twin != NULL && !f->twin->is_present) {
-        dequeue(w, f);
-        enqueue_unexamined(w, f);
-        return;
-    }
     take_from_trash(w, f);
     oracle_check_purge(w, f);
 }
@@ -339,13 +348,6 @@ uint64_t keeper_df_bytes(struct world *w, enum top_name top)
 
 /* ---- commands ---- */
 
-static void leave_stock(struct world *w, struct file *f)
-{
-    retention_stock_remove(&f->folder->top->stock, &f->item);
-    retention_stock_remove(&w->stock, &f->item);
-    f->item.is_in_stock = f->item.is_media = false;
-}
-
 void keeper_restore_victims(struct world *w)
 {
     for (size_t n = w->victims_done; n-- > 0;) {
@@ -356,7 +358,6 @@ void keeper_restore_victims(struct world *w)
         if (f->cipher != NULL && f->cipher->is_present)
             file_discard(w, f->cipher);
         take_from_trash(w, f);
-        leave_stock(w, f);
         file_place(w, f->folder, f->name, f->is.file, f)->is.is_taken = true;
     }
 }
@@ -376,10 +377,6 @@ void keeper_release(struct world *w)
         enqueue(w, f);
     }
     for (size_t n = 0; n < TOPS; n++) {
-        if (w->tops[n].open_alarms & 1u << RETENTION_HOLD_MASS_CHANGE) {
-            retention_stock_clear(&w->tops[n].stock);
-            retention_stock_clear(&w->stock);
-        }
         w->tops[n].open_alarms = 0;
     }
 }

@@ -113,9 +113,9 @@ static bool could_give_way(const struct world *w, const struct file *f)
 {
     const int64_t stay_s = w->running_s - f->left_running_s - JUDGING_S;
 
-    if (f->worth == WORTH_NOTHING || was_duplicate(f))
+    if (f->worth == WORTH_NOTHING)
         return stay_s >= 0;
-    if (f->worth == WORTH_SUPERSEDED)
+    if (f->worth == WORTH_SUPERSEDED || was_duplicate(f))
         return stay_s >= DAY_S;
     /* A duplicate becomes a last copy when its twin leaves. Then come a report and its notice. */
     return w->running_s - f->original->content_left_running_s - JUDGING_S >= 8 * DAY_S;

@@ -55,7 +55,6 @@ struct file {
     /* In the trash: */
     struct retention_record record;
     struct retention_item item;
-    struct file *twin;
     int64_t retry_s;
     bool is_trashed, has_alarm;
     TAILQ_ENTRY(file) in_queue;

@@ -37,6 +37,8 @@ struct recount {
     struct ns_state state;    /* as recounted */
     struct trash_state trash; /* its counters go down to 0 as the records are counted */
     uint64_t names, cookies;
+    struct retention_ledger ledger; /* as recounted */
+    uint64_t queue_keys, queued;
 };
 
 static struct seen *recount_find(struct recount *c, uint64_t ino)
@@ -114,12 +116,36 @@ static void recount_name(struct recount *c, const uint8_t *key, size_t key_len,
     vs_buf_close(&buf);
 }
 
+static void recount_standing(struct recount *c, const struct trash_record *t)
+{
+    const struct retention_item item = trash_retention_item(t);
+    const struct trash_classes *classes = &c->trash.classes;
+    struct vs_buf value = { 0 };
+
+    if (classes->is_on && classes->adopt_from == 0 && trash_is_item(t))
+        assert_int_not_equal(t->standing.since_s, 0);
+    c->ledger.report_s = classes->ledger.report_s;
+    if (trash_is_item(t) && t->standing.since_s != 0)
+        retention_ledger_add(&c->ledger, &item);
+    for (unsigned queue = 0; queue <= TRASH_QUEUE_STOCK; queue++) {
+        const struct ns_key key = ns_key_add_u64(
+            ns_key_u64x2(NS_T_TRASH_QUEUE, queue, (uint64_t)t->standing.since_s), t->seq);
+
+        if ((trash_queues_of(t) >> queue & 1) == 0)
+            continue;
+        assert_int_equal(kv_get(c->f->kv, key.b, key.len, &value), 0);
+        c->queued++;
+    }
+    vs_buf_close(&value);
+}
+
 static void recount_trash(struct recount *c, const uint8_t *value, size_t value_len)
 {
     struct trash_record t;
 
     assert_int_equal(ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t), 0);
     trash_count(&c->trash, &t, -1);
+    recount_standing(c, &t);
     if ((t.flags & TRASH_F_KEPT) == 0)
         return;
     for (unsigned n = 0; n < (t.kind == TRASH_REWRITTEN ? 2 : 1); n++) {
@@ -146,6 +172,9 @@ static int recount_key(void *arg, const uint8_t *key, size_t key_len, const uint
         break;
     case NS_T_TRASH_LOG:
         recount_trash(c, value, value_len);
+        break;
+    case NS_T_TRASH_QUEUE:
+        c->queue_keys++;
         break;
     case NS_T_ORPHAN:
         assert_non_null(s);
@@ -260,6 +289,10 @@ void nsf_check(struct nsf *f)
     assert_int_equal(s.chunks, c.state.chunks);
     assert_int_equal(s.released_waiting, c.state.released);
     assert_int_equal(c.trash.files | c.trash.bytes | c.trash.held_files | c.trash.held_bytes, 0);
+    assert_int_equal(c.queue_keys, c.queued);
+    assert_memory_equal(c.ledger.classes, c.trash.classes.ledger.classes, sizeof(c.ledger.classes));
+    assert_memory_equal(&c.ledger.held, &c.trash.classes.ledger.held, sizeof(c.ledger.held));
+    assert_int_equal(c.ledger.archived_bytes, c.trash.classes.ledger.archived_bytes);
     assert_int_equal(s.applied_slot, f->slot);
     free(c.seen);
 }

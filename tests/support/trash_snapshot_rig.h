@@ -3,6 +3,8 @@
 #define VS_TESTS_SUPPORT_TRASH_SNAPSHOT_RIG_H
 
 #include "fs/mount/trash/snapshot/snapshot.h"
+#include "meta/client/trash_read.h"
+#include "meta/model/trash_op.h"
 #include "tests/support/trash_rig.h"
 
 #include <stdlib.h>
@@ -87,11 +89,18 @@ static inline void srig_check(struct names_rig *r, uint64_t root, const char *pa
     files_release(r->fs, f);
 }
 
-/* Make the oldest small file in the trash yield. */
+/* Purge the oldest file in the trash. */
 static inline void srig_yield(struct names_rig *r)
 {
-    const struct ns_entry e = { .kind = NS_E_TRASH, .flags = TRASH_OP_YIELD_SMALL, .count = 1 };
+    struct trash_queued oldest = { .count = 0 };
+    struct trash_marks marks = { .count = 0 };
+    struct ns_entry e;
 
+    assert_int_equal(trash_queue_read(r->fs->meta, TRASH_QUEUE_UNEXAMINED, 1, &oldest), 0);
+    assert_int_equal(oldest.count, 1);
+    trash_marks_add(&marks, (struct trash_mark){ .seq = oldest.v[0].seq });
+    trash_queued_close(&oldest);
+    e = trash_op_mark(TRASH_OP_DELETE, &marks);
     assert_int_equal(vsfs_change(r->fs, &e, NULL), 0);
 }
 

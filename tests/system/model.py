@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 TOPS = ('a', 'b')
 CARDS = 'cards'  # where the inbox publishes
-TRASH_DAYS = 7
+TRASH_DAYS = 7  # of routine content; the model does not tell the classes apart
 
 
 def is_within(path, directory):
@@ -204,6 +204,13 @@ class Model:
     def purge(self, in_library):
         """`trash empty`, or the trash has yielded to a write."""
         self.owed = {data: version for data, version in self.owed.items() if data in in_library or version.is_protected}
+        self.forget_history()
+        self.forget_backups()
+
+    def purge_sizes(self, sizes, in_library):
+        """`trash empty PATH`."""
+        self.owed = {data: version for data, version in self.owed.items()
+                     if data in in_library or version.is_protected or len(data) not in sizes}
         self.forget_history()
         self.forget_backups()
 

@@ -156,7 +156,25 @@ def delete_elsewhere(world, dice):
     os.unlink(world.path(f'{folder}/file'))
 
 
+def empty_path(world):
+    """Nothing that is held or lies elsewhere may go, neither by a wrong operand nor by a repetition."""
+    files = [entry for entry in world.trash_entries() if entry['type'] == 'file' and entry['path'].startswith(TOPS)]
+    if not files:
+        return
+    path = files[len(files) // 2]['path']
+    path = os.path.dirname(path) if len(files) % 2 else path
+    world.say(path)
+    world.machine.execute('trash', 'empty', world.path(path + '-typo'))
+    world.check_versions()
+    chosen = {entry['size'] for entry in files if (entry['path'] + '/').startswith(path + '/') and 'hold' not in entry}
+    world.model.purge_sizes(chosen, world.in_library())
+    for _ in range(2):
+        world.machine.execute('trash', 'empty', world.path(path))
+    world.check_versions()
+
+
 def empty_trash(world, dice):
+    empty_path(world)
     world.model.purge(world.in_library())
     world.machine.on_mount('trash', 'empty')
 

@@ -262,8 +262,9 @@ const struct cli_command cli_commands[] = {
       "vstackfs fsck /mnt/videos --verify", .task = "Backup and recovery",
       .operand_is_mount = true, .notes = HEALTH_CODES },
     { "trash", "", NULL, "", "list and restore deleted files",
-      "Deleted and overwritten files are kept for a number of days, or until new data needs their "
-      "space. What looks like damage is held until it is released.",
+      "Deleted and overwritten files are kept for a year, while there is space. Even on full "
+      "disks, the last copy of a file stays for a week. What looks like damage is held until it is "
+      "released.",
       "vstackfs trash ls" },
     { "trash ls", "[PATH]", cli_trash, "--json --mount", "list the trash",
       "Lists what was deleted or overwritten at or below PATH, as far as you may see it.",
@@ -276,9 +277,12 @@ const struct cli_command cli_commands[] = {
       "Held files at or below PATH become ordinary trash, which yields to new data, and "
       "expires after the full retention.",
       "vstackfs trash release", .finds_mount = true },
-    { "trash empty", "", cli_trash, "--dry-run --json --mount", "delete the trash for good",
-      "Deletes everything that is not held. Earlier changes can no longer be undone.",
-      "vstackfs trash empty --dry-run\nvstackfs trash empty" },
+    { "trash empty", "[PATH]", cli_trash, "--dry-run --json --mount", "delete the trash for good",
+      "Deletes everything at or below PATH that is not held, also last copies within their week. "
+      "These changes can no longer be undone.",
+      "vstackfs trash empty --dry-run /mnt/videos/downloads\n"
+      "vstackfs trash empty /mnt/videos/downloads",
+      .finds_mount = true },
     { "trash config", "[days=N|clock=now]", cli_trash_config, "--json --mount",
       "show or set the retention",
       "Sets for how many days changes are kept. With 0 the trash is off. clock=now confirms "

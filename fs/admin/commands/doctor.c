@@ -430,7 +430,7 @@ static void check_trash(struct doctor *d, const char *mount, const struct vs_jso
     else if (trash != NULL)
         doctor_found(
             d, "trash", NULL,
-            "off, so deletions are final; to turn it on: vstackfs trash config days=7 --mount %s",
+            "off, so deletions are final; to turn it on: vstackfs trash config days=365 --mount %s",
             cli_quote(mount, quoted));
 }
 

@@ -55,7 +55,9 @@ static bool find_place(const struct cli_args *a, const char *path, struct trash_
                        char mount[CLI_PATH_BYTES])
 {
     const char *tail = "";
-    VS_AUTO_FREE char *real = path != NULL ? resolve_existing(path, &tail) : NULL;
+    /* An empty path may be an unset variable, and must not mean the working directory. */
+    VS_AUTO_FREE char *real =
+        path != NULL && path[0] != '\0' ? resolve_existing(path, &tail) : NULL;
     VS_AUTO_FREE char *named = a->mount != NULL ? realpath(a->mount, NULL) : NULL;
     bool is_inside = real != NULL && cli_mount_of(real, mount) &&
                      (a->mount == NULL || (named != NULL && strcmp(named, mount) == 0));
@@ -214,7 +216,7 @@ static void print_policy(const struct vs_json *j)
 /* A partial result is a failure. */
 static int exit_code(const struct vs_json *j)
 {
-    const unsigned long long failed = cli_number(j, "failed");
+    const unsigned long long failed = cli_number(j, "failed"), held = cli_number(j, "left_held");
     char date[CLI_SIZE_BYTES];
 
     if (vs_json_get(j, "history_begins_s") != NULL)
@@ -223,7 +225,11 @@ static int exit_code(const struct vs_json *j)
                  cli_date((int64_t)cli_number(j, "history_begins_s"), date));
     if (failed > 0)
         cli_fail("%llu change%s could not be made", failed, plural(failed));
-    return failed > 0 || vs_json_get(j, "history_begins_s") != NULL;
+    if (held > 0)
+        cli_fail(
+            "%llu held file%s stayed; `vstackfs trash release` with the same path ends the hold",
+            held, plural(held));
+    return failed + held > 0 || vs_json_get(j, "history_begins_s") != NULL;
 }
 
 static int run(const struct cli_args *a, const char *path, struct trash_request *q)
@@ -240,7 +246,7 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         cli_number(vs_json_get(j, "trash"), "days") == 0)
         (void)cli_fail(
             "warning: the trash is off, so this policy holds nothing; run vstackfs trash "
-            "config days=7");
+            "config days=365");
     if (cli_number(j, "unprotected_directories") > 0)
         (void)cli_fail(
             "warning: without a trash, the policy hold of %llu directories holds nothing",
@@ -257,6 +263,9 @@ static int run(const struct cli_args *a, const char *path, struct trash_request 
         if (q->verb == TRASH_RELEASE)
             printf("%llu file%s released\n", cli_number(j, "released"),
                    plural(cli_number(j, "released")));
+        if (vs_json_get(j, "deleted") != NULL)
+            printf("%llu file%s deleted for good\n", cli_number(j, "deleted"),
+                   plural(cli_number(j, "deleted")));
         cli_trash_print_state(vs_json_get(j, "trash"), "");
         if (q->verb == TRASH_EMPTY)
             work_report_hold(&(struct cli_args){ .mount = mount }, "no space is freed");
@@ -279,6 +288,16 @@ static int run_policy(struct cli_args *a)
     return run(a, a->rest[0], &q);
 }
 
+static unsigned long long count_unheld_files(const struct vs_json *listing)
+{
+    unsigned long long files = 0;
+
+    for (const struct vs_json *e = vs_json_first(vs_json_get(listing, "entries")); e != NULL;
+         e = vs_json_next(e))
+        files += vs_json_get(e, "class") != NULL && vs_json_get(e, "hold") == NULL;
+    return files;
+}
+
 /* `trash empty --dry-run` asks only for a listing. */
 static int preview_empty(const struct cli_args *a)
 {
@@ -288,10 +307,12 @@ static int preview_empty(const struct cli_args *a)
     char mount[CLI_PATH_BYTES];
     unsigned long long files;
 
-    if (!find_place(a, NULL, &q, mount) || ask(mount, &q, &j) != 0)
+    if (!find_place(a, a->rest[0], &q, mount) || ask(mount, &q, &j) != 0)
         return 1;
     trash = vs_json_get(j, "trash");
     files = cli_number(trash, "files") - cli_number(trash, "held_files");
+    if (q.path[0] != '\0')
+        files = count_unheld_files(j);
     if (a->json) {
         vs_json_set_bool(j, "dry_run", true);
         vs_json_set_u64(j, "would_delete_files", files);

@@ -1,5 +1,6 @@
 /* output: the lines of the plan, and what setup prints at its end. */
 #include "fs/admin/standalone/impl.h"
+#include "meta/model/trash.h"
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +56,8 @@ static void print_retention(const struct vs_json *status)
         printf(
             "Deleted and overwritten files are kept for up to %llu day%s, while there is space.\n",
             days, days == 1 ? "" : "s");
+    if (days >= TRASH_DAYS_SHORT)
+        puts("Even on full disks, the last copy of a file stays for a week.");
     printf("To change that, run: %svstackfs trash config days=N\n", standalone_sudo());
 }
 

@@ -131,7 +131,7 @@ static void add_space(struct lines *l, const struct vs_json *space, uint64_t tra
         return;
     }
     append(&r, "%u %% full", percent_of(used, used + free_bytes));
-    /* The trash counts as free, because it yields to new files. It does not yield to a repair. */
+    /* The trash counts as free, because it yields to new files, if only after a week. */
     if (percent_of(taken - used, used + free_bytes) >= TRASH_PERCENT_SHOWN)
         append(&r, ", %u %% with the trash", percent_of(taken, used + free_bytes));
     append(&r, "; ");

@@ -15,9 +15,10 @@
 #define CONFIRM_MS          5000 /* until the second check; shorter faults cause no alert */
 #define RETRY_MS_DEFAULT    1000
 #define RETRY_MS_MAX        300000
+#define REPORT_PAUSE_S      3600 /* A report stays due if its delivery cannot be recorded. */
 
 enum receiver_kind { RECEIVER_COMMAND, RECEIVER_URL, RECEIVER_HEARTBEAT, RECEIVER_KINDS };
-enum alert_event { EVENT_CHANGE, EVENT_SPACE, EVENT_TEST };
+enum alert_event { EVENT_CHANGE, EVENT_SPACE, EVENT_TEST, EVENT_REPORT };
 
 struct receiver {
     struct alerts *alerts;
@@ -29,7 +30,8 @@ struct receiver {
     int64_t due_ns, pause_ms;     /* of its next attempt, and before that */
     char *queue[ALERT_QUEUE_MAX]; /* JSON texts, the oldest first */
     unsigned count;
-    char *test; /* the test alert that waits */
+    const char *report; /* the one of these texts that is a report, or NULL */
+    char *test;         /* the test alert that waits */
     bool is_testing;
     bool is_heartbeat_due, has_heartbeat_failed;
     char test_error[VS_WHY_BYTES];
@@ -50,6 +52,10 @@ struct alerts {
     struct alert_status reported;
     bool is_low_space_reported; /* under `lock` */
     struct space_watch space;   /* under `lock` */
+    /* Under `lock`: the last report. */
+    bool was_report_delivered;
+    uint64_t report_serial;
+    int64_t next_report_s; /* by vs_uptime_s() */
 };
 
 static const char *const receiver_names[RECEIVER_KINDS] = { "command", "url", "heartbeat" };
@@ -80,7 +86,7 @@ static void add_files(const struct alert_status *s, struct vs_json *j, char *sum
 static char *alert_print_locked(const struct alerts *a, const struct alert_status *s,
                                 enum alert_event event)
 {
-    static const char *const events[] = { "change", "space", "test" };
+    static const char *const events[] = { "change", "space", "test", "report" };
     const bool is_low = s->space_warning[0] != '\0';
     const char *advice = event == EVENT_SPACE ? s->space_warning : s->verdict.advice;
     const char *headline = event == EVENT_SPACE ? s->space_warning : s->verdict.summary;
@@ -90,8 +96,8 @@ static char *alert_print_locked(const struct alerts *a, const struct alert_statu
                                              : "no longer low on space";
     struct vs_json *j = vs_json_object();
     time_t now = (time_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S);
-    char host[256] = "", when[32] = "", summary[2 * VERDICT_ADVICE_BYTES + ALERT_FILES_BYTES],
-         *text;
+    char host[256] = "", when[32] = "", *text;
+    char summary[2 * VERDICT_ADVICE_BYTES + ALERT_FILES_BYTES + ALERT_REPORT_BYTES];
     struct tm tm;
 
     (void)gethostname(host, sizeof(host) - 1);
@@ -100,6 +106,8 @@ static char *alert_print_locked(const struct alerts *a, const struct alert_statu
     snprintf(summary, sizeof(summary), "%sV-Stack %s:%.600s is %s%s%s",
              event == EVENT_TEST ? "Test alert: " : "", host, a->config.mountpoint, state,
              headline[0] != '\0' ? ": " : "", headline);
+    if (event == EVENT_REPORT)
+        snprintf(summary + strlen(summary), sizeof(summary) - strlen(summary), "\n\n%s", s->report);
     if (blocks[0] != '\0') /* without the end of their last line */
         snprintf(summary + strlen(summary), sizeof(summary) - strlen(summary), "\n\n%.*s",
                  (int)strlen(blocks) - 1, blocks);
@@ -166,6 +174,11 @@ static void deliver_current_locked(struct receiver *r)
 
     if (deliver_locked(r, r->current, why) == 0) {
         vs_info("alert %s: delivered", name_of(r));
+        if (r->current == r->report) {
+            r->report = NULL;
+            r->alerts->was_report_delivered = true;
+            vs_worker_wake(&r->alerts->watcher, 0);
+        }
         free(vs_take(&r->current));
     } else if (!r->alerts->is_stopping) {
         if (r->pause_ms == 0)
@@ -240,6 +253,8 @@ static bool enqueue_locked(struct alerts *a, const struct alert_status *s, enum 
     }
     if (event == EVENT_SPACE)
         vs_info("alert: space: %s", s->space_warning[0] != '\0' ? s->space_warning : "ok");
+    else if (event == EVENT_REPORT)
+        vs_info("alert: the report is due");
     else
         vs_info("alert: %s -> %s: %s", state_of(&a->reported), state_of(s), s->verdict.advice);
     for (unsigned i = 0; i < a->receiver_count; i++) {
@@ -247,8 +262,12 @@ static bool enqueue_locked(struct alerts *a, const struct alert_status *s, enum 
 
         if (r->kind == RECEIVER_HEARTBEAT)
             continue;
+        if (r->count == ALERT_QUEUE_MAX && r->queue[0] == r->report)
+            r->report = NULL;
         if (r->count == ALERT_QUEUE_MAX)
             free(queue_pop_locked(r));
+        if (event == EVENT_REPORT)
+            r->report = json[r->kind];
         r->queue[r->count++] = vs_take(&json[r->kind]);
         vs_worker_wake(&r->worker, 0);
     }
@@ -266,12 +285,36 @@ static void request_heartbeat_locked(struct alerts *a)
         }
 }
 
+/* An earlier report that is still queued has other figures, and no longer counts. */
+static void report_if_due_locked(struct alerts *a, const struct alert_status *s)
+{
+    if (s->report[0] == '\0' || a->was_report_delivered || vs_uptime_s() < a->next_report_s)
+        return;
+    for (const struct receiver *r = a->receivers; r < a->receivers + a->receiver_count; r++)
+        if (r->report != NULL && s->report_serial == a->report_serial)
+            return;
+    if (!enqueue_locked(a, s, EVENT_REPORT))
+        return;
+    a->report_serial = s->report_serial;
+    a->next_report_s = vs_uptime_s() + REPORT_PAUSE_S;
+}
+
+static bool check_status(struct alerts *a, struct alert_status *ret)
+{
+    pthread_mutex_lock(&a->lock);
+    ret->was_report_delivered = a->was_report_delivered;
+    ret->report_serial = a->report_serial;
+    a->was_report_delivered = false;
+    pthread_mutex_unlock(&a->lock);
+    return a->check(a->check_arg, ret);
+}
+
 static void watcher_run(struct vs_worker *w)
 {
     struct alerts *a = vs_container_of(w, struct alerts, watcher);
     struct alert_status now = { .names_files = a->config.names_files,
                                 .wants_files = a->config.names_files && a->is_confirming };
-    const bool is_known = a->check(a->check_arg, &now);
+    const bool is_known = check_status(a, &now);
     const bool is_low = now.space_warning[0] != '\0';
     VS_LOCK_SCOPE(&a->lock);
 
@@ -283,6 +326,7 @@ static void watcher_run(struct vs_worker *w)
     if (now.is_space_known && is_low != a->is_low_space_reported &&
         enqueue_locked(a, &now, EVENT_SPACE))
         a->is_low_space_reported = is_low;
+    report_if_due_locked(a, &now);
     if (is_same(&now, &a->reported)) {
         /* Names that one check has missed are no news when the next one finds them again. */
         if (now.files_named > 0 || a->reported.files_named == 0)
@@ -410,6 +454,11 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
             vs_error("alert %s: %s -> not used", receiver_names[kind], a->setup_errors[kind]);
     *ret = a;
     return 0;
+}
+
+bool alerts_have_receiver(const struct alerts *a)
+{
+    return a != NULL && a->receiver_count > 0 && a->receivers[0].kind != RECEIVER_HEARTBEAT;
 }
 
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)

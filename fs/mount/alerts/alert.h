@@ -1,5 +1,5 @@
-/* alert: reports changes of the verdict, and low space, to a command and to a URL, and sends a
- * heartbeat after each check (docs/operations/MONITORING.md).
+/* alert: sends changes of the verdict, low space and the periodic report to a command and to a URL,
+ * and sends a heartbeat after each check (docs/operations/MONITORING.md).
  *
  * Happy path: a thread checks the verdict at an interval. A change that a second check confirms is
  * queued for each receiver, whose own thread delivers it. Failure: a delivery is retried with
@@ -15,11 +15,12 @@
 #include "fs/mount/alerts/space_watch.h"
 #include "meta/report/verdict.h"
 
-#define ALERT_NODES_BYTES 1024
-#define ALERT_PATH_BYTES  200 /* of a lost file */
-#define ALERT_FILES_BYTES 2048
-#define ALERT_SPACE_BYTES 256
-#define ALERT_QUEUE_MAX   16
+#define ALERT_NODES_BYTES  1024
+#define ALERT_PATH_BYTES   200 /* of a lost file */
+#define ALERT_FILES_BYTES  2048
+#define ALERT_SPACE_BYTES  256
+#define ALERT_REPORT_BYTES 768
+#define ALERT_QUEUE_MAX    16
 
 struct alert_status {
     bool names_files; /* argument of the check: the verdict may name files and folders */
@@ -30,6 +31,10 @@ struct alert_status {
     uint64_t files_named, files_lost;
     bool is_space_known;
     char space_warning[ALERT_SPACE_BYTES]; /* "" unless space is low */
+    /* The periodic report. If one was delivered, the check gets its serial, and records that. */
+    bool was_report_delivered;
+    uint64_t report_serial;
+    char report[ALERT_REPORT_BYTES]; /* "" unless one is due */
 };
 
 /* Fill in the current status; its results are zeroed. False: it is not known yet. It may block. */
@@ -54,6 +59,8 @@ struct alerts;
 int alerts_new(struct alerts **ret, const struct alert_config *config, char why[VS_WHY_BYTES]);
 /* Return why a receiver was left out, without its URL; or NULL, also for a NULL `a`. */
 const char *alerts_setup_error(const struct alerts *a);
+/* Say whether a command or a URL gets the alerts. `a` may be NULL. */
+bool alerts_have_receiver(const struct alerts *a);
 /* These three accept NULL. alerts_stop() waits for a running check, and abandons deliveries. */
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg);
 void alerts_stop(struct alerts *a);

@@ -99,6 +99,7 @@ static const struct headline {
     unsigned gotify_priority;
 } headlines[] = {
     { "event", "test", "V-Stack test alert", "3", 5 },
+    { "event", "report", "V-Stack report", "2", 2 },
     { "event", "address", "V-Stack has a new address for alerts", "4", 6 },
     { "space", "low", "V-Stack is low on space", "4", 6 },
     { "space", "ok", "V-Stack has enough space", "3", 4 },

@@ -275,7 +275,8 @@ void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to
 static int work_statfs(struct fuse_call *c)
 {
     c->bytes.data = calloc(1, sizeof(struct statvfs));
-    return c->bytes.data != NULL ? statfs_fill(c->fs, (struct statvfs *)c->bytes.data) : -ENOMEM;
+    return c->bytes.data != NULL ? statfs_fill(c->fs, c->ino, (struct statvfs *)c->bytes.data)
+                                 : -ENOMEM;
 }
 
 static void answer_statfs(struct fuse_call *c)

@@ -1,6 +1,10 @@
-/* alert_check: picks the nodes, the lost files and the space warning from a status report. */
+/* alert_check: picks the nodes, the lost files and the space warning from a status report, and
+ * writes the periodic report. */
 #include "fs/mount/report/alert_check.h"
+#include "common/base/time_span.h"
 #include "fs/mount/report/status.h"
+#include "fs/mount/trash/keeper/trash_report.h"
+#include "meta/client/trash_read.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -61,6 +65,94 @@ void alert_status_read(struct alert_status *s, const struct vs_json *report)
     snprintf(s->space_warning, sizeof(s->space_warning), "%s", warning != NULL ? warning : "");
 }
 
+/* ---- the periodic report ---- */
+
+static void write_trash_figures(FILE *out, const struct retention_report *r, int64_t now_s)
+{
+    char size[VERDICT_SIZE_BYTES], span[TIME_SPAN_BYTES];
+
+    fprintf(out, "Last copies that have left the library since the last report: %llu (%s).\n",
+            (unsigned long long)r->new_last_copies.files,
+            verdict_size_text(r->new_last_copies.bytes, size));
+    if (r->oldest_s == 0)
+        return;
+    fprintf(out, "Last copies in the trash: %llu (%s). ", (unsigned long long)r->last_copies.files,
+            verdict_size_text(r->last_copies.bytes, size));
+    if (!r->is_space_short && r->expires_s > now_s)
+        fprintf(out, "While there is space, the oldest stays for another %s.\n",
+                time_span_text((uint64_t)(r->expires_s - now_s), span));
+    else if (r->safe_until_s > now_s)
+        fprintf(out, "Space is short, so the oldest may be deleted for good in %s.\n",
+                time_span_text((uint64_t)(r->safe_until_s - now_s), span));
+    else
+        fputs("The oldest are being deleted for good; each stays for at least a week.\n", out);
+    fputs("To see them, run: vstackfs trash ls\n", out);
+}
+
+static void write_age(FILE *out, const char *what, uint64_t time_s, int64_t now_s)
+{
+    char span[TIME_SPAN_BYTES];
+
+    if (time_s == 0)
+        fprintf(out, " %s: none.", what);
+    else
+        fprintf(out, " %s: %s ago.", what,
+                time_span_text(retention_excess((uint64_t)now_s, time_s), span));
+}
+
+static uint64_t newest_backup_s(const struct vs_json *status)
+{
+    uint64_t newest_s = 0, completed_s;
+
+    for (const struct vs_json *m = vs_json_first(vs_json_get(status, "mirrors")); m != NULL;
+         m = vs_json_next(m))
+        if (vs_json_get_u64(m, "completed_s", &completed_s) == 0 && completed_s > newest_s)
+            newest_s = completed_s;
+    return newest_s;
+}
+
+/* All data has been verified as recently as the disk whose scrub is the oldest. */
+static uint64_t oldest_scrub_s(const struct vs_json *status)
+{
+    uint64_t oldest_s = UINT64_MAX;
+
+    for (const struct vs_json *n = vs_json_first(vs_json_get(status, "nodes")); n != NULL;
+         n = vs_json_next(n)) {
+        uint64_t fragments = 0, verified_s = 0;
+
+        (void)vs_json_get_u64(n, "fragments", &fragments);
+        (void)vs_json_get_u64(n, "verified_s", &verified_s);
+        if (fragments > 0 && vs_json_get(n, "bucket") == NULL && verified_s < oldest_s)
+            oldest_s = verified_s;
+    }
+    return oldest_s != UINT64_MAX ? oldest_s : 0;
+}
+
+/* It names no file, so anybody may receive it. */
+static void write_report(struct vsfs *fs, const struct vs_json *status, struct alert_status *ret)
+{
+    const int64_t now_s = vsfs_now(fs).s;
+    char size[VERDICT_SIZE_BYTES];
+    struct trash_report report;
+    struct trash_state s;
+    uint64_t room_bytes = 0;
+    FILE *out;
+
+    if (fs->trash == NULL || trash_state_read(fs->meta, &s) < 0 ||
+        trash_report_read(fs, &s, &report) < 0 || !report.figures.is_due)
+        return;
+    out = fmemopen(ret->report, sizeof(ret->report) - 1, "w");
+    if (out == NULL)
+        return;
+    write_trash_figures(out, &report.figures, now_s);
+    (void)vs_json_get_u64(vs_json_get(status, "space"), "room_bytes", &room_bytes);
+    fprintf(out, "Free space: %s.", verdict_size_text(room_bytes, size));
+    write_age(out, "Last complete scrub", oldest_scrub_s(status), now_s);
+    write_age(out, "Last complete backup", newest_backup_s(status), now_s);
+    fclose(out);
+    ret->report_serial = report.serial;
+}
+
 bool alert_check_mount(void *arg, struct alert_status *ret)
 {
     const struct report_reader *reader = ret->names_files ? &reader_admin : &reader_outside;
@@ -72,6 +164,9 @@ bool alert_check_mount(void *arg, struct alert_status *ret)
         report = status_json_with_verdict(arg, reader, false, &ret->verdict);
     }
     alert_status_read(ret, report);
+    if (ret->was_report_delivered)
+        (void)trash_report_note(arg, ret->report_serial);
+    write_report(arg, report, ret);
     vs_json_free(report);
     return strcmp(ret->verdict.cause, "not_counted") != 0;
 }

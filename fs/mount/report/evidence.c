@@ -15,6 +15,7 @@
 #include "fs/mount/start/metas.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_keeper.h"
+#include "fs/mount/trash/keeper/trash_report.h"
 #include "fs/mount/trash/trash.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/store_domains.h"
@@ -43,6 +44,7 @@ struct task {
     struct trash_library trash_library;
     struct trash_clock trash_clock;
     struct trash_alarm alarm;
+    struct trash_report trash_report;
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
@@ -180,6 +182,19 @@ static void hide_names(struct task *t)
     mirrors_hide_sources(&filter, t->report);
 }
 
+static struct vs_json *trash_json(struct task *t)
+{
+    struct vs_json *j = trash_state_json(&t->trash, t->trash_library.small_bytes, &t->alarm);
+    const struct retention_report *figures = &t->trash_report.figures;
+
+    if (trash_report_read(t->fs, &t->trash, &t->trash_report) < 0 || figures->oldest_s == 0)
+        return j;
+    vs_json_set_u64(j, "oldest_last_copy_s", (uint64_t)figures->oldest_s);
+    vs_json_set_u64(j, "safe_until_s", (uint64_t)figures->safe_until_s);
+    vs_json_set_bool(j, "space_short", figures->is_space_short);
+    return j;
+}
+
 static void run_details(struct timed_call *c)
 {
     struct task *t = task_of(c);
@@ -199,7 +214,7 @@ static void run_details(struct timed_call *c)
     vs_json_set_u64(j, "waiting_to_be_collected", t->stats.released_waiting);
     if (t->stats.brake[0] != '\0')
         vs_json_set_text(j, "brake", t->stats.brake);
-    vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes, &t->alarm));
+    vs_json_set(j, "trash", trash_json(t));
     cost_add(fs, j);
     (void)mirrors_add(fs, j);
     t->failed_nodes = failed_nodes_describe(fs);
@@ -213,7 +228,7 @@ static void run_details(struct timed_call *c)
 static void add_trash_facts(const struct task *t, struct evidence *e, struct verdict_facts *f)
 {
     const struct trash_state *s = &t->trash;
-    const bool holds_whole_library = s->hold_from != 0 && s->hold_from < TRASH_FROM_POLICY;
+    const struct retention_report *figures = &t->trash_report.figures;
     const int64_t now_s = vsfs_now(t->fs).s;
 
     f->trash_held_files = t->alarm.files;
@@ -221,16 +236,21 @@ static void add_trash_facts(const struct task *t, struct evidence *e, struct ver
     f->trash_quiet_bytes = t->alarm.quiet_bytes;
     f->trash_quiet_last_copies = t->alarm.quiet_last_copies;
     (void)vs_json_get_u64(vs_json_get(e->report, "space"), "room_bytes", &f->room_bytes);
-    f->room_bytes += trash_alarm_archive_bytes(&t->alarm, s);
+    f->room_bytes += s->classes.ledger.archived_bytes;
     f->trash_days = s->days;
     f->trash_bytes = s->bytes;
     f->trash_held_bytes = s->held_bytes;
+    f->trash_protected_bytes = figures->protected_bytes;
+    if (figures->is_space_short && figures->oldest_s != 0) {
+        f->trash_endangered_files = figures->last_copies.files;
+        f->trash_endangered_bytes = figures->last_copies.bytes;
+        f->trash_safe_for_s = figures->safe_until_s - now_s;
+    }
     f->node_keeping_space = trash_keeper_node_keeping_space(t->fs->trash);
     f->is_policy_hold = t->alarm.cause == TRASH_HOLD_POLICY;
     f->is_mass_change = t->alarm.cause == TRASH_HOLD_MASS;
-    f->is_held_folder_hidden = t->is_held_folder_hidden && !holds_whole_library;
-    snprintf(e->held_in, sizeof(e->held_in), "%s",
-             holds_whole_library || f->is_held_folder_hidden ? "" : t->alarm.folder);
+    f->is_held_folder_hidden = t->is_held_folder_hidden;
+    snprintf(e->held_in, sizeof(e->held_in), "%s", f->is_held_folder_hidden ? "" : t->alarm.folder);
     f->trash_held_in = e->held_in;
     if (trash_clock_is_behind(&t->trash_clock, now_s) &&
         !trash_clock_needs_redating(&t->trash_clock, now_s))

@@ -3,7 +3,6 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/alerts/alert.h"
 #include "fs/mount/report/schemes.h"
-#include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/write/statfs.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
@@ -98,7 +97,7 @@ static void add_warning(const struct space_facts *f, int64_t days_left, struct v
     vs_json_set_text(j, "warning", text);
 }
 
-/* `room_bytes` includes the trash outside archives, but held trash does not yield. The capacity
+/* `room_bytes` includes the trash outside archives, but not all of that may yield now. The capacity
  * includes what other programs have stored on the disks, and not the space that failure domains
  * leave unusable. */
 static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
@@ -119,11 +118,13 @@ static void add_outlook(struct vsfs *fs, const struct meta_stats *stats,
     if (vs_json_get_u64(j, "room_bytes", &f.free_bytes) < 0 ||
         trash_state_read(fs->meta, &trash) < 0)
         f.is_node_missing = true;
-    archived = trash_alarms_archive_bytes(fs->trash_alarms, &trash);
+    archived = trash.classes.ledger.archived_bytes;
     vs_json_set_u64(j, "archive_trash_bytes", archived);
     if (stats->brake[0] == '\0') {
-        const uint64_t yields = trash.bytes - trash.held_bytes;
-        const uint64_t stays = trash.held_bytes - archived;
+        /* Most of what is not examined yet is routine, and a recorder always has some. */
+        const uint64_t yields = trash_yielding_bytes(&trash.classes) +
+                                trash.classes.ledger.classes[RETENTION_UNEXAMINED].bytes;
+        const uint64_t stays = trash.bytes - archived - yields;
 
         f.free_bytes -= stays < f.free_bytes ? stays : f.free_bytes;
         taken -= yields < taken ? yields : taken;
@@ -144,7 +145,7 @@ struct vs_json *space_json(struct vsfs *fs, const struct meta_stats *stats,
     struct statvfs film;
 
     vs_json_set_u64(j, "file_bytes", stats->logical_bytes);
-    if (statfs_fill(fs, &film) == 0)
+    if (statfs_fill(fs, 0, &film) == 0)
         vs_json_set_u64(j, "room_bytes", (uint64_t)film.f_bavail * film.f_frsize);
     /* After statfs_fill(): a drain that begins in between must not latch a low-space warning. */
     all.has_too_few_nodes = has_too_few_nodes(&fs->stores);

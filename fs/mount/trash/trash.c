@@ -3,8 +3,10 @@
 #include "common/base/err.h"
 #include "common/base/hex.h"
 #include "common/base/log.h"
+#include "fs/mount/trash/admin.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_keeper.h"
+#include "fs/mount/trash/keeper/trash_setup.h"
 #include "fs/mount/trash/plan.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include <stdio.h>
@@ -27,6 +29,10 @@ struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_byt
     vs_json_set_u64(j, "small_bytes", small_bytes);
     vs_json_set_u64(j, "held_files", s->held_files);
     vs_json_set_u64(j, "held_bytes", s->held_bytes);
+    vs_json_set_u64(j, "last_copies", s->classes.ledger.classes[RETENTION_LAST_COPY].files);
+    vs_json_set_u64(j, "last_copy_bytes", s->classes.ledger.classes[RETENTION_LAST_COPY].bytes);
+    if (s->complete_since.s > 0)
+        vs_json_set_u64(j, "history_since_s", (uint64_t)s->complete_since.s + 1);
     if (s->held_files == 0)
         return j;
     vs_json_set_text(j, "hold", cause_text(alarm->held_cause));
@@ -70,6 +76,7 @@ static bool is_shown(struct plan *p, const struct trash_record *t)
 
 static void run_list(struct plan *p, struct vs_json *response)
 {
+    static const char *const classes[] = { "unexamined", "routine", "replaced", "last_copy" };
     struct vs_json *list = vs_json_array();
 
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
@@ -93,6 +100,8 @@ static void run_list(struct plan *p, struct vs_json *response)
                  (unsigned long long)t->seq);
         if (has_snapshot)
             vs_json_set_text(j, "snapshot", snapshot);
+        if (trash_is_item(t))
+            vs_json_set_text(j, "class", classes[t->standing.class]);
         if (hold != TRASH_HOLD_NONE)
             vs_json_set_text(j, "hold", trash_hold_text(hold));
         if (hold != TRASH_HOLD_NONE && trash_alarms_include(p->fs->trash_alarms, t->seq)) {
@@ -290,7 +299,7 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
     if (p->state.days == 0)
         return vs_explain(-EOPNOTSUPP, why,
                           "the trash is off, so changes were not recorded; `vstackfs trash config "
-                          "days=7` turns it on");
+                          "days=365` turns it on");
     if (plan_check(p, trash_clock_read(p->fs->meta, &clock)) == 0 && !p->q->is_forced &&
         trash_clock_is_behind(&clock, now.s))
         return vs_explain(-ERANGE, why,
@@ -314,186 +323,6 @@ static int run_undo(struct plan *p, struct vs_json *response, char *why)
     if (plan_lacks_history(p) && !reverts_named_version(p))
         vs_json_set_u64(response, "history_begins_s", (uint64_t)p->state.complete_since.s + 1);
     return 0;
-}
-
-/* ---- administration ---- */
-
-static int change(struct vsfs *fs, struct ns_entry e, struct ns_answer *ret)
-{
-    return vsfs_change(fs, &e, ret);
-}
-
-/* Repeat an operation while it has more to do. */
-static int change_all(struct vsfs *fs, struct ns_entry e)
-{
-    struct ns_answer answer;
-    int r;
-
-    do
-        r = change(fs, e, &answer);
-    while (r == 0 && trash_has_more(&answer));
-    return r;
-}
-
-static bool is_to_release(struct plan *p, const struct trash_record *t)
-{
-    return plan_covers(p, &t->place) &&
-           (!p->q->only_alarm || trash_alarms_concern(p->fs->trash_alarms, t->seq));
-}
-
-static int run_release(struct plan *p, struct vs_json *response, char *why)
-{
-    bool ends_mass_hold = p->state.hold_from != 0;
-    const bool holds_whole_library = ends_mass_hold && p->state.hold_from < TRASH_FROM_POLICY;
-    bool *is_chosen = plan_alloc(p, p->record_count + 1);
-    struct trash_alarm alarm;
-    uint64_t released = 0;
-    int r = is_chosen != NULL ? 0 : -ENOMEM;
-
-    if (holds_whole_library && p->path_len > 0)
-        return vs_explain(-EINVAL, why,
-                          "this hold covers the whole library; run `vstackfs trash release` "
-                          "without a path");
-    if (r == 0 && p->q->only_alarm)
-        r = trash_alarms_get(p->fs->trash_alarms, TRASH_ALARMS_FRESH, &alarm);
-    if (r < 0)
-        return r;
-    /* Choose first: the alarm changes with each release. */
-    for (size_t n = 0; n < p->record_count; n++) {
-        const struct trash_record *t = &p->records[n];
-
-        is_chosen[n] = is_to_release(p, t);
-        if (holds_whole_library && trash_hold_of(&p->state, t) == TRASH_HOLD_MASS)
-            is_chosen[n] = true; /* Such a hold ends only as a whole. */
-        if (trash_is_item(t) && (t->flags & TRASH_F_MASS) != 0 && !is_chosen[n])
-            ends_mass_hold = false; /* Another mass change stays held. */
-    }
-    if (p->path_len > 0) /* If this fails, equal files elsewhere need a release of their own. */
-        (void)trash_alarms_note_release(p->fs->trash_alarms, p->q->path);
-    for (size_t n = 0; r == 0 && n < p->record_count; n++) {
-        const struct trash_record *t = &p->records[n];
-        const uint8_t hold = trash_hold_of(&p->state, t);
-
-        if (hold == TRASH_HOLD_NONE || !is_chosen[n])
-            continue;
-        released++;
-        if (hold != TRASH_HOLD_MASS || !ends_mass_hold)
-            r = change(p->fs, trash_op_release(t->seq), NULL);
-    }
-    if (r == 0 && ends_mass_hold)
-        r = change_all(p->fs, trash_op_release_mass());
-    vs_json_set_u64(response, "released", released);
-    vs_info("trash: user %u released %llu held files", p->who->uid, (unsigned long long)released);
-    return r;
-}
-
-static int run_empty(struct plan *p)
-{
-    const int r = p->state.next_seq > 0 ? change_all(p->fs, trash_op_empty(p->state.next_seq)) : 0;
-
-    collect_wake(p->fs->collect);
-    vs_info("trash: emptied by user %u", p->who->uid);
-    return r;
-}
-
-static int run_config(struct plan *p, struct vs_json *response, char *why)
-{
-    struct ns_answer answer;
-    int r;
-
-    if (p->q->days > TRASH_DAYS_MAX)
-        return vs_explain(-EINVAL, why, "days must be from 0 to %u", TRASH_DAYS_MAX);
-    if (p->q->days < 0)
-        return 0;
-    r = change(p->fs, trash_op_config((uint32_t)p->q->days), &answer);
-    if (r == 0 && trash_archives_of(&answer) > 0)
-        vs_json_set_u64(response, "unprotected_directories", trash_archives_of(&answer));
-    if (r == 0)
-        vs_info("trash: user %u set the retention to %d days", p->who->uid, p->q->days);
-    return r;
-}
-
-/* Return the policy that is set on a directory, or an error. */
-static int policy_get(struct plan *p, uint64_t dir)
-{
-    struct meta_req q = { .op = META_GETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
-    int r;
-
-    q.name_len = strlen(q.name);
-    r = meta_call(p->fs->meta, &q);
-    if (r == 0)
-        r = trash_policy_parse(q.bytes.data, q.bytes.len);
-    vs_buf_close(&q.bytes);
-    if (r != -ENODATA)
-        return r;
-    return trash_is_archive(p->fs->meta, dir) ? TRASH_POLICY_HOLD : TRASH_POLICY_INHERIT;
-}
-
-static int policy_set(struct plan *p, uint64_t dir)
-{
-    const char *text = trash_policy_text((enum trash_policy)p->q->days);
-    struct ns_entry e = { .kind = NS_E_SETXATTR, .ino = dir, .name = TRASH_POLICY_XATTR };
-    const bool inherits = p->q->days == TRASH_POLICY_INHERIT;
-    int r = 0;
-
-    e.name_len = strlen(e.name);
-    e.value = text;
-    e.value_len = strlen(text);
-    /* A directory that was moved out of an archive has the policy without the attribute. */
-    if (!inherits || trash_is_archive(p->fs->meta, dir))
-        r = vsfs_change(p->fs, &e, NULL);
-    e.kind = NS_E_REMOVEXATTR;
-    if (r == 0 && inherits)
-        r = vsfs_change(p->fs, &e, NULL);
-    if (r == 0)
-        vs_info("trash: user %u set the policy of /%s to %s", p->who->uid, p->q->path, text);
-    return r == -ENODATA ? 0 : r;
-}
-
-static int run_policy(struct plan *p, struct vs_json *response, char *why)
-{
-    struct trash_place at;
-    struct ns_attr dir;
-    int r = plan_resolve(p, p->q->path, p->path_len, &at, &dir);
-
-    if (p->q->days > TRASH_POLICY_HOLD)
-        return vs_explain(-EINVAL, why, "not a policy");
-    if (p->list.error == 0 && (r < 0 || !S_ISDIR(dir.mode) || !plan_may_list(p, dir.ino) ||
-                               path_is_within(at.path, at.path_len, "inbox", strlen("inbox"))))
-        return vs_explain(-ENOTDIR, why, "%.600s: not a directory of the library that you may list",
-                          p->q->path);
-    if (r == 0 && p->q->days >= 0)
-        r = policy_set(p, dir.ino);
-    while (r == 0 && (r = policy_get(p, dir.ino)) == TRASH_POLICY_INHERIT && at.path_len > 0) {
-        const size_t len = (size_t)(at.name - at.path);
-
-        r = plan_resolve(p, p->q->path, len - (len > 0), &at, &dir);
-    }
-    if (r < 0)
-        return r;
-    vs_json_set_text(response, "policy",
-                     trash_policy_text(r > 0 ? (enum trash_policy)r : TRASH_POLICY_AUTO));
-    if (r > 0)
-        vs_json_set_bytes(response, "policy_set_on", (const uint8_t *)at.path, at.path_len);
-    return 0;
-}
-
-static int run_discard(struct plan *p)
-{
-    struct trash_record file = { 0 };
-    struct action a = {
-        .kind = ACTION_UNLINK, .status = ACTION_DUE, .record = &file, .is_final = true
-    };
-    struct ns_attr attr;
-    const int r = plan_resolve(p, p->q->path, p->path_len, &a.from, &attr);
-
-    if (r < 0 || attr.ino != p->q->inode || S_ISDIR(attr.mode))
-        return r < 0 ? r : -ESTALE;
-    a.ino = attr.ino;
-    file.mode = attr.mode;
-    plan_add(p, a);
-    plan_apply(p);
-    return p->list.error < 0 ? p->list.error : p->list.v->status;
 }
 
 /* ---- any command ---- */
@@ -528,20 +357,25 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
     case TRASH_UNDO:
         return run_undo(p, response, why);
     case TRASH_RELEASE:
-        return run_release(p, response, why);
+        return trash_admin_release(p, response);
     case TRASH_EMPTY:
-        return run_empty(p);
+        return trash_admin_empty(p, response, why);
     case TRASH_POLICY:
-        return run_policy(p, response, why);
+        return trash_admin_policy(p, response, why);
     case TRASH_DISCARD:
-        return run_discard(p);
+        return trash_admin_discard(p);
     case TRASH_EXPECT:
-        return change(p->fs, trash_op_expect(p->q->inode), NULL);
+        return trash_admin_expect(p);
     case TRASH_CLOCK:
-        return trash_keeper_redate(p->fs, true);
+        return trash_setup_redate(p->fs, true);
     default:
-        return run_config(p, response, why);
+        return trash_admin_config(p, response, why);
     }
+}
+
+static bool needs_records(const struct plan *p)
+{
+    return p->q->verb < TRASH_EMPTY || (p->q->verb == TRASH_EMPTY && p->path_len > 0);
 }
 
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
@@ -565,9 +399,11 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
     p.undoes_damage = undoes_damage;
     r = request_check(&p, why);
     if (r == 0 && q->verb == TRASH_UNDO && !fs->is_viewer && !fs->opt.read_only)
-        r = trash_keeper_redate(fs, false);
+        r = trash_setup_redate(fs, false);
+    if (r == 0 && (q->verb == TRASH_RELEASE || q->verb == TRASH_EMPTY))
+        r = trash_setup_upgrade(fs, false);
     if (r == 0)
-        r = q->verb >= TRASH_EMPTY ? trash_state_read(fs->meta, &p.state) : plan_open(&p);
+        r = needs_records(&p) ? plan_open(&p) : trash_state_read(fs->meta, &p.state);
     if (r == 0 && q->verb == TRASH_LIST)
         r = trash_alarms_get(fs->trash_alarms, TRASH_ALARMS_FRESH, &alarm);
     if (r == 0)

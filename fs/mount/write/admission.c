@@ -67,7 +67,7 @@ static struct room room_look(struct vsfs *fs, int64_t wanted, bool is_new)
     room.bytes = (int64_t)statfs_new_file_bytes(fs) - promised;
     room.is_changing = has_chunks_in_flight;
     if (req.stats.brake[0] == '\0') { /* Otherwise garbage collection is stopped. */
-        room.bytes += (int64_t)(trash.bytes - trash.held_bytes);
+        room.bytes += (int64_t)trash_yielding_bytes(&trash.classes);
         room.is_changing = room.is_changing || req.stats.released_waiting > 0;
     }
     return room;

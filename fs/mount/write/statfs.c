@@ -13,7 +13,7 @@
  * fits. */
 #include "fs/mount/write/statfs.h"
 #include "common/base/err.h"
-#include "fs/mount/trash/keeper/trash_alarms.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "ingest/put/backlog.h"
 #include "meta/client/trash_read.h"
 #include "meta/inventory/store_domains.h"
@@ -276,24 +276,24 @@ static uint64_t unstored_bytes(struct vsfs *fs)
            __atomic_load_n(&fs->staging_used, __ATOMIC_RELAXED);
 }
 
-int statfs_fill(struct vsfs *fs, struct statvfs *ret)
+int statfs_fill(struct vsfs *fs, uint64_t dir, struct statvfs *ret)
 {
     struct meta_req req = { .op = META_STATS };
     int r = meta_call(fs->meta, &req);
     const struct store_domains domains = store_domains(&fs->stores);
     struct trash_state trash;
-    uint64_t avail, unstored, archived;
+    uint64_t avail, unstored, free_trash, used_trash;
 
     if (r == 0)
         r = trash_state_read(fs->meta, &trash);
     if (r < 0)
         return r;
     avail = statfs_new_file_bytes(fs) / STATFS_BLOCK;
-    /* Held trash counts as free, too: a job that deletes until df is satisfied must stop. No such
-     * job works in an archive. While garbage collection is stopped, nothing can be freed. */
-    archived = trash_alarms_archive_bytes(fs->trash_alarms, &trash);
+    /* While garbage collection is stopped, nothing can be freed. */
+    free_trash = trash_keeper_df_bytes(fs, &trash, dir);
+    used_trash = trash.bytes - free_trash;
     if (store_domains_form(&domains).kind != VS_RED_NONE && req.stats.brake[0] == '\0')
-        avail += (trash.bytes - archived) / STATFS_BLOCK;
+        avail += free_trash / STATFS_BLOCK;
     unstored = unstored_bytes(fs) / STATFS_BLOCK;
     unstored = unstored < avail ? unstored : avail;
     avail -= unstored;
@@ -305,7 +305,7 @@ int statfs_fill(struct vsfs *fs, struct statvfs *ret)
                              .f_bavail = avail,
                              .f_namemax = NS_NAME_BYTES_MAX };
     ret->f_blocks =
-        avail + unstored + (req.stats.logical_bytes + archived + STATFS_BLOCK - 1) / STATFS_BLOCK;
+        avail + unstored + (req.stats.logical_bytes + used_trash + STATFS_BLOCK - 1) / STATFS_BLOCK;
     ret->f_files = req.stats.files + req.stats.directories + req.stats.symlinks + UINT32_MAX;
     ret->f_ffree = ret->f_favail = UINT32_MAX;
     return 0;

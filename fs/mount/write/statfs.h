@@ -31,7 +31,8 @@ uint64_t statfs_scheme_bytes(struct store_set *set, const struct vs_redundancy *
 /* The same for the scheme that new files get, which is read from the metadata. */
 uint64_t statfs_new_file_bytes(struct vsfs *fs);
 
-/* Set all fields, f_bsize and f_namemax included. */
-int statfs_fill(struct vsfs *fs, struct statvfs *ret);
+/* Set all fields, f_bsize and f_namemax included.
+ * `dir` is the inode that was asked about, or 0 for the library (trash_keeper_df_bytes()). */
+int statfs_fill(struct vsfs *fs, uint64_t dir, struct statvfs *ret);
 
 #endif

@@ -145,8 +145,8 @@ async function planDeletion(entries) {
 function deletionPromise({ files, unkept, days, isSpaceLow }) {
   if (unkept === files && (files > 0 || days === 0)) return ["The trash does not keep this. The deletion cannot be undone.", true];
   if (unkept > 0) return [`The trash does not keep ${unkept} of these files. Their deletion cannot be undone.`, true];
-  if (isSpaceLow) return ["The disks are nearly full, so the trash may drop this at once. The deletion may be final.", true];
-  return [`You can restore it from the trash for up to ${count(days, "day")}, or until new files need the space.`, false];
+  if (isSpaceLow) return ["The disks are nearly full, so the trash may keep this for only a week. Drafts and a recorder's clips may go at once.", true];
+  return [`You can restore it from the trash for up to ${count(days, "day")}, while there is space.`, false];
 }
 
 /** Offer "Undo" for what this deletion has put into the trash, and for nothing that was deleted before or afterwards.

@@ -19,6 +19,7 @@ const words = /** @type {HTMLInputElement} */ (byId("trash-words"));
 const groupOf = new WeakMap();
 /** @type {Item[]} */
 let entries = [];
+const ROUTINE_DAYS = 7;
 let days = 0;
 let showAllRows = () => {};
 let isRestoring = false;
@@ -132,7 +133,8 @@ function changeText(item) {
 /** A released file stays longer than this says.
  * @param {Item} item */
 function expiryText(item) {
-  const leftS = item.time_s + days * DAY_S - Date.now() / 1000;
+  const keptDays = item.class === "routine" ? Math.min(days, ROUTINE_DAYS) : days;
+  const leftS = item.time_s + keptDays * DAY_S - Date.now() / 1000;
   if (leftS >= DAY_S) return `in ${count(Math.floor(leftS / DAY_S + 0.01), "day")}`;
   return leftS >= 3600 ? `in ${count(Math.floor(leftS / 3600), "hour")}` : "soon";
 }
@@ -190,7 +192,7 @@ async function load() {
     return;
   }
   byId("trash-total").textContent = entries.length ? `${count(filesOf(entries).length, "file")}, ${bytes(sizeOf(entries))}` : "";
-  byId("trash-note").textContent = days ? `Files stay for up to ${count(days, "day")}. When the disks are nearly full, the oldest go sooner.`
+  byId("trash-note").textContent = days ? `Files stay for up to ${count(days, "day")}. When the disks are nearly full, the oldest go sooner, but a last copy stays for a week.`
     : "The trash is turned off, so deletions are final.";
   byId("undo").hidden = !days;
   byId("release").hidden = !entries.some((item) => item.hold);

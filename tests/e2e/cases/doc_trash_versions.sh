@@ -76,6 +76,7 @@ snapshot_has family/old/edited.mkv 0 large
 
 # ---- after the retention ----
 
+vs trash config days=7 >/dev/null
 cp first "$MNT/expires"
 rm "$MNT/expires"
 vs_umount

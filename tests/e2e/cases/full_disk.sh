@@ -35,9 +35,10 @@ vs_mount
 same "$WORK/film" "$MNT/renamed.mkv"
 for i in $(seq 2 "$kept"); do same "$WORK/film" "$MNT/film-$i.mkv"; done
 
-# rm makes room, at once.
+# Emptying the trash makes room, at once.
 rm "$MNT"/film-*.mkv
 find "$MNT/inbox" -type f ! -name .ignore -delete
+vs trash empty --mount "$MNT" >/dev/null
 fits() {
     cp "$WORK/film" "$MNT/$1"
 }

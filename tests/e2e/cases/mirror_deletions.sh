@@ -108,6 +108,7 @@ exists "$usb/exported/wedding"
 
 other=$CASE_DIR/other
 new_library "$other"
+vs trash config days=7 --mount "$other" >/dev/null
 mirror 0 .complete true --keep 365d "$MNT" "$other"
 finds 'no effect on a library, whose trash keeps 7 days' <"$WORK/warnings"
 vs trash config days=0 --mount "$other" >/dev/null

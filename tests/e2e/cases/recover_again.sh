@@ -10,7 +10,7 @@ retention_is() {
 
 mkdir -p "/srv/disk "{1..5} away saved
 vs_mount --disk="/srv/disk "{1..5}
-vs trash config days=30
+vs trash config days=400
 cp holiday.mkv "$MNT/"
 settle_and_unmount
 vs recover | finds 'nothing to recover'
@@ -21,7 +21,7 @@ refute vs recover --yes --force >screen
 finds 'the trash is on' <screen
 vs_mount
 absent "$MNT/holiday.mkv"
-retention_is 7
+retention_is 365
 echo text >"$MNT/newer"
 rm "$MNT/newer"
 vs trash restore "$MNT/newer"
@@ -59,7 +59,7 @@ vs gc --yes
 vs_remount
 same holiday.mkv "$MNT/holiday.mkv"
 equal "the newer file" "$(cat "$MNT/newer")" text
-retention_is 30
+retention_is 400
 rm "$MNT/holiday.mkv"
 vs trash restore "$MNT/holiday.mkv"
 same holiday.mkv "$MNT/holiday.mkv"

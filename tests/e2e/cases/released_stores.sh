@@ -322,7 +322,7 @@ for released in "$ROOT"/tests/released/*/reclaimed.tar.xz; do
     echo "== $released"
     unpack "$released"
     DATA=$CASE_DIR/reclaimed
-    vs_mount
+    VSTACK_TRASH_DAYS=0 vs_mount # The deleted files must be collected.
     tree | diff "${released%.tar.xz}.manifest" -
     equal "videos by the chunk sums" "$(vs_status '.space.bytes >= .logical_bytes and .chunks >= .files')" true
     rm "$MNT"/*.ts
@@ -382,6 +382,27 @@ for released in "$ROOT"/tests/released/*/damaged.tar.xz; do
     sha256sum <"$MNT/wedding.mkv" | cmp - "${released%.tar.xz}.sum"
     vs_umount
     rm -rf "$DATA" "$CASE_DIR"/{mirror,extracted}
+done
+
+# Classes and a mass change stay, also through a salvage.
+for released in "$ROOT"/tests/released/*/classes.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/classes
+    for how in opened salvaged; do
+        vs_mount
+        equal "the classes, $how" "$(vs trash ls --json --mount "$MNT" |
+            jq -c '[.entries[] | "\(.class) \(.hold)"] | group_by(.) | map("\(length) \(.[0])")')" \
+            '["100 last_copy mass_change","1 last_copy null","1 replaced null","1 routine null"]'
+        [ $how = opened ] || break
+        vs_umount
+        rm -rf "$DATA/meta"
+        vs salvage --from "$DATA" --into "$DATA/meta" >"$CASE_DIR/salvage.out"
+    done
+    vs trash restore "$MNT" >"$CASE_DIR/said"
+    (cd "$MNT" && sha256sum --quiet -c "${released%.tar.xz}.manifest")
+    vs_umount
+    rm -rf "$DATA"
 done
 
 # A bucket opens with its data directory, and without. Its film has a probe chunk.

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../trash_lib.sh"
 
 vs_mount
-equal "the retention of a new library" "$(trash config --json | jq .trash.days)" 7
+equal "the retention of a new library" "$(trash config --json | jq .trash.days)" 365
 fill_library "$MNT"
 equal "the trash after writing new files" "$(trashed)" ""
 
@@ -114,17 +114,22 @@ vs_refused "in the future" undo --since 2999-01-01 "$MNT"
 vs_refused "not a path in" undo --since 1h --mount "$MNT" .
 vs_refused "expected days=N" trash config days=-1 --mount "$MNT"
 
-# ---- an existing library has no trash until it is turned on --------------------------------------
+# ---- an existing library gets a trash, unless it was turned off ------------------------------------
 
 vs_umount
 rm -r "$DATA"
 VSTACK_TRASH_DAYS=0 vs_mount
-echo one >"$MNT/one"
-echo two >"$MNT/two"
+for name in zero one two; do echo $name >"$MNT/$name"; done
+vs_remount
+rm "$MNT/zero"
+equal "the trash of an existing library" "$(trashed)" deleted:zero
+vs_refused "no record of the changes before" undo --since 1h --dry-run "$MNT"
+trash config days=0 >/dev/null
+await "$PATIENCE_S" status_is .trash.files 0
 vs_remount
 rm "$MNT/one"
-equal "the trash of an existing library" "$(trashed)" ""
-{ vs doctor "$MNT" || :; } | finds 'vstackfs trash config days=7'
+equal "a trash that is off" "$(trashed)" ""
+{ vs doctor "$MNT" || :; } | finds 'vstackfs trash config days=365'
 vs_refused "the trash is off" undo --since 1h "$MNT"
 trash config days=3 | finds 'keeps 3 days'
 rm "$MNT/two"

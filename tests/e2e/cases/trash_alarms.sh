@@ -15,12 +15,13 @@ alarms_are() {
 old_files() { # PATH...
     local path
     for path; do mkdir -p "${path%/*}" && echo "$path" >"$path"; done
-    touch -d '1 month ago' "$@"
+    touch -d '2 months ago' "$@"
 }
 
 usb=$WORK/usb offsite=$CASE_DIR/offsite
 set_clock 0
 mount_with_clock
+trash config days=7 >/dev/null # Its expiry is checked below.
 mkdir "$usb" "$MNT"/{archive,scratch}
 trash policy "$MNT/archive" hold >/dev/null
 trash policy "$MNT/scratch" off >/dev/null
@@ -60,32 +61,22 @@ cp "$(make_video mp4 small)" "$MNT/upgraded.mkv"
 await "$PATIENCE_S" alarms_are ''
 trash release >/dev/null
 
-# ---- duplicates that become links give their space back ----
-
-old_files "$MNT"/downloads/{1..22}
-cp -a "$MNT/downloads" "$MNT/tv"
-for n in {1..22}; do mv "$MNT/tv/$n" "$MNT/tv/old" && ln "$MNT/downloads/$n" "$MNT/tv" && rm "$MNT/tv/old"; done
-equal "alarms" "$(alarms)" ''
-trash config >/dev/null
-equal "held files while more deletions may follow" "$(vs_status .trash.held_files)" 22
-run_days 1
-await "$PATIENCE_S" status_is .trash.held_files 0
-
 # ---- the same loss by another name or command ----
 
-old_files "$MNT"/seeds/{1..22}
+old_files "$MNT"/seeds/{1..100}.mkv
 cp -al "$MNT/seeds" "$MNT/shows"
 trash policy "$MNT/seeds" no-hold >/dev/null
 rm -r "$MNT/shows" "$MNT/seeds"
-trash_is .trash.alarm_files 22
+run_hours 2
+trash_is .trash.alarm_files 100
 trash release >/dev/null
 
 since=$(with_clock now)
-old_files "$WORK"/card/DCIM/{1..22}
+old_files "$WORK"/card/DCIM/{1..100}.mp4
 redundant_storage
 "$VSTACKFS" import --move "$WORK/card" "$MNT" >/dev/null 2>&1
-with_clock vs undo --since "$since" "$MNT" | finds 'still holds'
-equal "what emptying leaves" "$(trash empty --json | jq -c '.trash | [.files, .alarm_files]')" '[22,22]'
+with_clock vs undo --since "$since" "$MNT" | finds 'may be the last copy'
+equal "what emptying leaves" "$(trash empty --json | jq -c '.trash | [.files, .alarm_files]')" '[100,100]'
 trash restore "$MNT/DCIM" >/dev/null
 
 # ---- a mirror freezes only what the alarm concerns ----
@@ -99,16 +90,17 @@ mirror 0 .removed 1 "$MNT" "$usb"
 echo third >"$MNT/archive/a"
 mv "$MNT/archive/b" "$MNT/archive/b.locked" && echo noise >"$MNT/archive/b.locked"
 rm -r "$MNT/DCIM" "$MNT/other/c"
-for dest in "$usb" "$offsite"; do mirror 1 '[.frozen, .removed]' '[24,1]' "$MNT" "$dest"; done
+run_hours 2
+for dest in "$usb" "$offsite"; do mirror 1 '[.frozen, .removed]' '[102,1]' "$MNT" "$dest"; done
 run_days 31
-with_clock mirror 1 '[.frozen, .expired_runs]' '[24,1]' "$MNT" "$usb"
+with_clock mirror 1 '[.frozen, .expired_runs]' '[102,1]' "$MNT" "$usb"
 equal "kept files" "$(find "$usb/.vstackfs-mirror/kept" -type f -printf '%f ')" 'a '
 equal "the frozen copy" "$(cat "$usb/archive/a")" second
 
 # The release counts in the second library too, which still keeps the files.
 trash release "$MNT/DCIM" >/dev/null
-with_clock mirror 1 '[.frozen, .removed]' '[2,22]' "$MNT" "$offsite"
-equal "the second library" "$(MNT=$offsite vs_status '"\(.state) \(.trash.held_files)"')" 'ok 22'
+with_clock mirror 1 '[.frozen, .removed]' '[2,100]' "$MNT" "$offsite"
+equal "the second library" "$(MNT=$offsite vs_status '"\(.state) \(.trash.held_files)"')" 'ok 0'
 
 # The remedy for an old alarm leaves newer work alone, also when it is repeated.
 echo newer >"$MNT/archive/newer"

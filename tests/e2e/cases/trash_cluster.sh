@@ -6,7 +6,7 @@
 cl_up
 other=$CASE_DIR/other
 cl_mount "$other"
-equal "the retention of a new cluster" "$(vs_status .trash.days)" 7
+equal "the retention of a new cluster" "$(vs_status .trash.days)" 365
 fill_library "$MNT"
 tree_of "$MNT" >"$WORK/before"
 await "$PATIENCE_S" same_tree "on the other mount" "$other" "$WORK/before"

@@ -45,12 +45,13 @@ trash restore "$MNT/shorter.mkv" >/dev/null
 same "$sample" "$MNT/shorter.mkv"
 equal "released by path" "$(trash release "$MNT/noise.mkv" --json | jq -c '[.released, .trash.held_files]')" '[1,3]'
 rm "$MNT/shorter.mkv"
-cured_at_once trash_hold release
+cured_at_once trash_hold 'trash release'
 await "$PATIENCE_S" status_is .state ok
 
 # ---- a transcoder that deletes or moves the original first ---------------------------------------
 
 for name in deleted moved; do cp "$sample" "$MNT/$name.mkv"; done
+touch -d '5 minutes ago' "$MNT/moved.mkv" # A recorder moves its clips at once.
 described
 rm "$MNT/deleted.mkv"
 cp "$WORK/short.mkv" "$MNT/deleted.mkv"
@@ -70,16 +71,19 @@ await "$PATIENCE_S" status_is .trash.held_files 0
 rm -r "${MNT:?}"/{videos,*.mkv}
 trash empty >/dev/null
 mkdir "$MNT/archive"
-for n in $(seq 30); do echo "$n" >"$MNT/archive/$n"; done
+for n in $(seq 100); do echo "$n" >"$MNT/archive/$n.jpg"; done
 touch -d '1 year ago' "$MNT/archive"/*
-rm "$MNT"/archive/{1..5}
+rm "$MNT"/archive/{1..5}.jpg
 status_is .trash.held_files 0
 rm -r "$MNT/archive"
-equal "the hold" "$(vs_status '"\(.trash.hold) \(.trash.held_files)"')" "mass_change 30"
-equal "files that emptying leaves" "$(trash empty --json | jq .trash.files)" 30
+equal "files that emptying leaves" "$(trash empty --json | jq .trash.files)" 100
+equal "the hold" "$(vs_status '"\(.trash.hold) \(.trash.held_files)"')" "mass_change 100"
 trash restore "$MNT/archive" >/dev/null
-equal "restored files" "$(cat "$MNT"/archive/{1..30})" "$(seq 30)"
+equal "restored files" "$(cat "$MNT"/archive/{1..100}.jpg)" "$(seq 100)"
 status_is .trash.held_files 0
+rm "$MNT"/archive/{4..100}.jpg
+for n in 1 2 3; do mv "$MNT/archive/$n.jpg" "$MNT/archive/$n"; done
+trash empty "$MNT/archive" >/dev/null
 
 # ---- policies ------------------------------------------------------------------------------------
 

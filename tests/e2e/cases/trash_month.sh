@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A month of one library with a recorder, an importer and an archive, on disks that the trash fills. The machine is off
-# for two days. The recorder never stops, and a wipe of the archive is held.
+# for two days. The recorder never stops, and a wipe of the archive survives it.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
@@ -33,13 +33,14 @@ for day in $(seq 0 29); do
     mkdir "$MNT/camera/$day"
     for hour in 0 6 12 18; do
         set_clock $((day * 24 + hour)) $((day * 24 + hour))
-        cp -r "$WORK/clips" "$MNT/camera/$day/$hour"
+        mkdir "$MNT/camera/$day/$hour"
+        for n in 1 2 3 4 5; do cat "$WORK/clips/$n.ts" - <<<"$day $hour" >"$MNT/camera/$day/$hour/$n.ts"; done
     done
     cp "$WORK/clips/1.ts" "$MNT/downloads/$day.mkv"
     ln "$MNT/downloads/$day.mkv" "$MNT/tv"
     rm -f "$MNT/downloads/$((day - 3)).mkv"
     [ "$day" -ne 20 ] || rm -r "$MNT/archive"
-    equal "held files on day $day" "$(trash config --json | jq .trash.held_files)" $((day < 20 ? 0 : 24))
+    equal "held files on day $day" "$(trash config --json | jq .trash.held_files)" 0
 done
 finds 'trash: /camera/.* has yielded' <"$DATA/vstackfs.log"
 trash restore "$MNT/archive" >/dev/null

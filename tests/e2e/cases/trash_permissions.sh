@@ -45,7 +45,7 @@ before=$(trash ls --json)
 refute user trash empty
 refute user trash release
 refute user trash config days=0
-user trash config | finds 'keeps 7 days'
+user trash config | finds 'keeps 365 days'
 for command in trash-empty trash-release trash-config trash; do
     request="{\"command\":\"$command\",\"days\":0}"
     refute dd of=.vstack/trash conv=notrunc status=none <<<"$request"

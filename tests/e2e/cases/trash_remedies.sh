@@ -68,6 +68,7 @@ vs_mount --disk "${D}1" --disk "${D}2" --disk "${D}3" --disk "${D}4" --disk "${D
 make_bytes "$WORK/video" $((2 * CHUNK))
 for n in 1 2 3 4; do cp "$WORK/video" "$MNT/kept$n.bin"; done
 head -c 60M /dev/zero | tr '\0' x >"$MNT/deleted.bin"
+touch -d yesterday "$MNT/deleted.bin" # A draft would give way by itself.
 rm "$MNT/deleted.bin"
 await_full_redundancy
 for n in 1 2 3 4 5 6; do mount -o "remount,size=$(($(df -k --output=used "$D$n" | tail -n 1) + 64))k" "$D$n"; done # They are full now.

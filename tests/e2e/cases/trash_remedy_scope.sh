@@ -6,7 +6,7 @@
 old_files() { # PATH...
     local path
     for path; do mkdir -p "$(dirname "$path")" && echo "old $path" >"$path"; done
-    touch -d '1 month ago' "$@"
+    touch -d '2 months ago' "$@"
 }
 # contents DIR: "PATH=CONTENT" for each file, on one line.
 contents() {
@@ -19,9 +19,6 @@ undo_as_advised() {
     PATH=$(dirname "$VSTACKFS"):$PATH with_clock bash -c "${command/ --dry-run/}" | tee "$WORK/undone"
     trash_is '.trash.alarm_files // 0' 0 || fail "the alarm has not ended: $(trash ls)"
 }
-hours_pass() {
-    set_clock $((hours += $1)) $((running += $1))
-}
 
 set_clock 0
 mount_with_clock
@@ -30,7 +27,7 @@ cd "$MNT"
 echo "== one damaged video, and newer work beside it"
 sample=$(make_video mkv small)
 old_files family/{edited,deleted}.txt
-cp "$sample" family/old.mkv && touch -d '1 month ago' family/old.mkv && described
+cp "$sample" family/old.mkv && touch -d '2 months ago' family/old.mkv && described
 mv family/old.mkv family/old.mkv.locked
 echo noise >family/old.mkv.locked
 mkdir family/birthday && echo clip >family/birthday/1.mp4
@@ -43,29 +40,29 @@ rm family/old.mkv
 equal "the other files" "$(contents family)" 'birthday/1.mp4=clip|edited.txt=edit'
 
 echo "== a deleted folder returns whole, and the clips of a later card keep its names"
-hours_pass 3
-old_files cards/day/C{01..22}.MP4 downloads/seed
+run_hours 3
+old_files cards/day/C{01..99}.MP4 cards/day/C00.MP4 downloads/seed
 mkdir cards/day/empty
 ln downloads/seed cards/day
 rm -r cards/day
-hours_pass 3
+run_hours 3
 mkdir cards/day && echo new >cards/day/C01.MP4
 mv cards shoots
 undo_as_advised
-finds 'damaged files: 22' <"$WORK/undone"
+finds 'damaged files: 100' <"$WORK/undone"
 equal "the new clip" "$(cat shoots/day/C01.MP4)" new
 equal "the old one" "$(cat 'shoots/day/C01 (2).MP4')" 'old cards/day/C01.MP4'
-equal "names" "$(find shoots/day -mindepth 1 | wc -l)" 25
+equal "names" "$(find shoots/day -mindepth 1 | wc -l)" 103
 [[ -d shoots/day/empty && shoots/day/seed -ef downloads/seed ]] || fail "the folder is incomplete"
 absent cards
 
 echo "== a file that took the name in the accident stays too, and a repetition changes nothing"
-hours_pass 3
+run_hours 3
 old_files archive/{replaced,twice}
 trash policy archive hold >/dev/null
 echo other >archive/other && mv archive/other archive/replaced
 echo second >archive/twice
-hours_pass 2
+run_hours 2
 echo third >archive/twice
 trash_is .trash.alarm_files 3
 undo_as_advised
@@ -82,7 +79,7 @@ equal "held files" "$(vs_status .trash.held_files)" "$held"
 trash release >/dev/null
 
 echo "== the posters that an archive loses in the same accident return, and one that was updated stays"
-hours_pass 3
+run_hours 3
 old_files archive/film/{film.bin,film.nfo,poster.jpg,fanart.jpg}
 echo updated >archive/film/fanart.jpg
 mv archive/film/film.nfo archive/film/film.nfo.lock && echo noise >archive/film/film.nfo.lock
@@ -93,8 +90,8 @@ equal "the folder" "$(contents archive/film | sed 's|old archive/film/[a-z.]*|ol
 trash release >/dev/null
 
 echo "== a held version returns although its damaged file has left the trash"
-hours_pass 3
-cp "$sample" gone.mkv && touch -d '1 month ago' gone.mkv && described
+run_hours 3
+cp "$sample" gone.mkv && touch -d '2 months ago' gone.mkv && described
 echo noise >gone.mkv
 await "$PATIENCE_S" trash_is .trash.alarm_files 1
 rm gone.mkv
@@ -109,7 +106,7 @@ ln family/new.mp4 family/link.mp4
 ln downloads/seed family/seed
 : >family/empty && sync family/empty
 echo again >family/edited.txt
-with_clock vs undo --since "$since" --dry-run family | finds 'newer content of 2 files (19 B) would go to the trash for up to 7 days'
+with_clock vs undo --since "$since" --dry-run family | finds 'newer content of 2 files (19 B) would go to the trash for up to 365 days'
 equal "last copies" "$(with_clock vs undo --since "$since" --json family |
     jq -c '[.last_copies, .last_copy_bytes, (.changes | map(select(.last_copy).action) | sort)]')" '[2,19,["remove","revert"]]'
 cd /

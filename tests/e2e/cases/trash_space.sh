@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The trash counts as free space and yields to new data, the oldest first. What is held does not: writers get ENOSPC.
+# The trash counts as free space and yields to new data, the oldest first. New last copies do not: writers get ENOSPC.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
 . "$(dirname "$0")/../small_disk_lib.sh"
@@ -42,30 +42,27 @@ await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
 trash empty >/dev/null
 await_stored 0
 
-# A mass deletion is held, and still counts as free space, so that a job that deletes by df stops.
+# Last copies stay, and still count as free space, so that a job that deletes by df stops.
 head -c $((2 * MIB)) "$WORK/clip" >"$WORK/old"
 touch -d '1 year ago' "$WORK/old"
 for n in $(seq 24); do cp -p "$WORK/old" "$MNT/old$n"; done
 rm "$MNT"/old*
-status_is .trash.held_files 24
 is_nothing_used() { [ "$(df --output=used "$MNT" | tail -n 1)" -eq 0 ]; }
 await "$PATIENCE_S" is_nothing_used # A record of the metadata log counts while it is being stored.
 await "$PATIENCE_S" has_free_mib $((empty_mib - 12))
-vs df "$MNT" | finds '24 held'
 for _ in $(seq $(((empty_mib - 24) / 8))); do cat "$WORK/clip"; done >"$WORK/large"
 no_space cp "$WORK/large" "$MNT/large.part"
 rm "$MNT/large.part"
-status_is .trash.held_files 24
+status_is .trash.files 24
 trash restore "$MNT/old1" >/dev/null
 same "$WORK/old" "$MNT/old1"
 await_stored $((48 * MIB))
-trash release >/dev/null
+trash empty >/dev/null
 cp "$WORK/large" "$MNT/large"
 same "$WORK/large" "$MNT/large"
 
-# What an archive holds is used space, at once and after a restart, also beside a mass change.
+# What an archive holds is used space, at once and after a restart, also beside other trash.
 rm "$MNT/large" "$MNT/old1"
-trash release >/dev/null
 trash empty >/dev/null
 await_stored 0
 mkdir "$MNT/archive"
@@ -78,7 +75,8 @@ uses_mib 56 || fail "df: $(df "$MNT")"
 vs_umount
 vs_mount "${disks[@]}"
 rm "$MNT"/old*
-status_is '"\(.trash.held_files) \(.space.archive_trash_bytes)"' "25 $((8 * MIB))"
+status_is '"\(.trash.held_files) \(.space.archive_trash_bytes)"' "1 $((8 * MIB))"
+vs df "$MNT" | finds '1 held'
 await "$PATIENCE_S" uses_mib 8
 [ "$(free_mib)" -le $((empty_mib - 8)) ] || fail "df counts the archive's trash as free: $(df "$MNT")"
 trash release "$MNT/archive" >/dev/null

@@ -159,9 +159,8 @@ int held_files_update(struct held_files *l, const struct trash_state *s)
 
     if (s->held_files == 0 || s->next_seq < l->state.next_seq) /* A backup may be restored. */
         held_files_clear(l);
-    /* With a release or the end of a mass change, another mount may have marked some as expected.
-     */
-    u.rereads_ages = s->held_files < l->state.held_files || s->hold_from != l->state.hold_from;
+    /* With a release, another mount may have marked some as expected. */
+    u.rereads_ages = s->held_files < l->state.held_files;
     if (s->held_files > 0)
         r = scan_log(&u, false);
     if (r == 0 && l->count < s->held_files) /* A hold also covers earlier records. */

@@ -20,12 +20,10 @@ struct file_version {
 struct held_file {
     struct trash_held held;
     uint64_t ino, kept_ino, dir, duration_ms;
-    bool is_version, is_listed;     /* `is_listed`: the current update has seen its record */
-    struct fingerprint print;       /* Its size is 0 until it is needed. */
-    struct file_version substitute; /* the file that makes it TRASH_FATE_REACHABLE */
-    struct file_version rejected;   /* the file under its name that does not */
-    /* The last search has found the substitute in its own directory, with the same SHA-256. */
-    bool has_twin_beside;
+    bool is_version, is_listed;        /* `is_listed`: the current update has seen its record */
+    struct fingerprint print;          /* Its size is 0 until it is needed. */
+    struct file_version substitute;    /* the file that makes it TRASH_FATE_REACHABLE */
+    struct file_version rejected;      /* the file under its name that does not */
     bool is_replaced;                  /* The substitute has taken its place. */
     struct ns_time substitute_changed; /* ctime of the substitute */
 };

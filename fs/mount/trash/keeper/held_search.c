@@ -2,7 +2,7 @@
 #include "common/base/err.h"
 #include "fs/mount/trash/keeper/held_files.h"
 #include "fs/mount/trash/keeper/trash_judge.h"
-#include "meta/client/tree_walk.h"
+#include "fs/mount/trash/keeper/twin_search.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -46,7 +46,7 @@ static int check_substitute(struct held_files *l, struct held_file *f)
         return r;
     if (r == -ENOENT || q.attr.nlink == 0 || !is_version(f->substitute, &q.attr)) {
         f->held.fate = TRASH_FATE_LOST;
-        f->has_twin_beside = f->is_replaced = false;
+        f->is_replaced = false;
     }
     return 0;
 }
@@ -104,7 +104,6 @@ static int check_successor(struct held_files *l, struct held_file *f)
     if (r > 0) {
         set_substitute(f, &file);
         f->is_replaced = true;
-        f->has_twin_beside = false;
     } else if (r == 0) {
         f->rejected = (struct file_version){ file.ino, file.version };
     }
@@ -192,77 +191,29 @@ void held_search_later_alarms(struct held_files *l)
 
 /* ---- the whole library ---- */
 
-struct wanted {
-    uint64_t size;
-    struct held_file *file;
-};
-
-struct search {
-    struct held_files *list;
-    struct wanted *wanted; /* ascending by size */
-    size_t count;
-    uint64_t comparisons;
-};
-
-static int compare_sizes(const void *a, const void *b)
+static void note_twin(void *arg, struct twin_wanted *w, const struct tree_walk_entry *twin,
+                      bool is_certain)
 {
-    const struct wanted *x = a, *y = b;
-
-    return (x->size > y->size) - (x->size < y->size);
-}
-
-static void offer_file(struct search *s, struct held_file *f, const struct tree_walk_entry *e,
-                       const struct fingerprint *print)
-{
-    const struct ns_dirent *d = e->dirent;
-    const bool is_beside = e->dir == f->dir && !trash_is_temporary(d->name, d->name_len);
-
-    s->comparisons++;
-    if (f->has_twin_beside || !has_fingerprint(s->list, f) ||
-        !fingerprint_matches(&f->print, print))
-        return;
-    set_substitute(f, &d->attr);
-    f->has_twin_beside = is_beside && f->print.has_sha && print->has_sha;
-}
-
-static int visit_name(void *arg, struct tree_walk_entry *e)
-{
-    struct search *s = arg;
-    const struct ns_attr *file = &e->dirent->attr;
-    const struct wanted key = { .size = file->size };
-    const struct wanted *w = bsearch(&key, s->wanted, s->count, sizeof(key), compare_sizes);
-    struct fingerprint print;
-
-    if (s->list->is_stopping)
-        return -ECANCELED;
-    e->is_pruned = file->ino == NS_INO_INBOX;
-    if (w == NULL || !S_ISREG(file->mode) ||
-        fingerprint_load(s->list->fs, file->ino, file->size, &print) < 0)
-        return 0;
-    while (w > s->wanted && w[-1].size == file->size)
-        w--;
-    for (; w < s->wanted + s->count && w->size == file->size; w++)
-        offer_file(s, w->file, e, &print);
-    return s->comparisons > COMPARISONS_MAX;
+    (void)arg;
+    (void)is_certain;
+    set_substitute(w->owner, &twin->dirent->attr);
+    w->is_satisfied = true;
 }
 
 int held_search_library(struct held_files *l)
 {
-    VS_AUTO_FREE struct wanted *wanted = calloc(l->count + 1, sizeof(*wanted));
-    struct search s = { .list = l, .wanted = wanted };
-    const struct tree_walk walk = {
-        .meta = l->fs->meta, .with_attr = true, .visit = visit_name, .arg = &s
-    };
-    int r;
+    VS_AUTO_FREE struct twin_wanted *wanted = calloc(l->count + 1, sizeof(*wanted));
+    size_t count = 0;
 
     if (wanted == NULL)
         return -ENOMEM;
-    for (size_t n = 0; n < l->count; n++)
-        if (l->v[n]->fate == TRASH_FATE_LOST)
-            wanted[s.count++] = (struct wanted){ l->v[n]->size, held_file_at(l, n) };
-    if (s.count == 0)
-        return 0;
-    qsort(wanted, s.count, sizeof(*wanted), compare_sizes);
-    r = tree_walk_run(&walk, NS_INO_ROOT);
-    return r < 0 ? r : 0;
+    for (size_t n = 0; n < l->count; n++) {
+        struct held_file *f = held_file_at(l, n);
+
+        if (f->held.fate == TRASH_FATE_LOST)
+            wanted[count++] = (struct twin_wanted){
+                .size = f->held.size, .ino = f->kept_ino, .owner = f, .print = f->print
+            };
+    }
+    return twin_search_run(l->fs, wanted, count, &l->is_stopping, note_twin, NULL);
 }

@@ -1,8 +1,6 @@
 /* trash_alarms: see the header. */
 #include "fs/mount/trash/keeper/trash_alarms.h"
-#include "common/base/assert.h"
 #include "common/base/err.h"
-#include "common/base/log.h"
 #include "fs/mount/trash/keeper/held_files.h"
 #include "meta/client/trash_read.h"
 #include "meta/model/trash_op.h"
@@ -120,15 +118,6 @@ int trash_alarms_get(struct trash_alarms *a, enum trash_alarms_age age, struct t
     return 0;
 }
 
-uint64_t trash_alarms_archive_bytes(struct trash_alarms *a, const struct trash_state *now)
-{
-    if (a == NULL)
-        return 0;
-
-    VS_LOCK_SCOPE(&a->result_lock);
-    return trash_alarm_archive_bytes(&a->result, now);
-}
-
 bool trash_alarms_include(struct trash_alarms *a, uint64_t seq)
 {
     VS_LOCK_SCOPE(&a->lock);
@@ -202,67 +191,6 @@ int trash_alarms_note_release(struct trash_alarms *a, const char *folder)
 
 /* ---- changes that have proved harmless ---- */
 
-/* After a recent deletion more may follow: `rm -r` may not have reached the twins yet. */
-static bool is_mass_harmless(const struct held_files *l)
-{
-    for (size_t n = 0; n < l->count; n++) {
-        const struct trash_held *h = l->v[n];
-        const bool is_recent = !trash_has_passed(h->time, vsfs_now(l->fs), TRASH_SETTLE_S);
-
-        if (h->is_mass && (h->is_alarm || is_recent))
-            return false;
-    }
-    return l->state.hold_from == TRASH_FROM_MASS && l->count == l->state.held_files;
-}
-
-static bool is_held_only_as_mass(const struct trash_held *h)
-{
-    return h->is_mass && !h->is_policy && !h->is_damaged;
-}
-
-/* The same directory, and so the same policy, has a file with the same SHA-256. */
-static bool is_releasable(const struct held_file *f)
-{
-    return is_held_only_as_mass(&f->held) && f->held.fate == TRASH_FATE_REACHABLE &&
-           f->has_twin_beside;
-}
-
-/* The duplicate still gets the full retention. */
-static int release_duplicate(struct held_files *l, const struct held_file *f)
-{
-    VS_ASSERT(is_releasable(f) && !f->held.is_alarm);
-    return change(l, trash_op_release(f->held.seq));
-}
-
-/* Its files stay held, but raise no alarm any more. Otherwise the duplicates would turn into a mass
- * loss as their twins are edited over the months, and its remedy would undo all those months. */
-static void end_harmless_mass(struct held_files *l)
-{
-    uint64_t released = 0;
-    int r = 0;
-
-    for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++) {
-        struct held_file *f = held_file_at(l, n);
-        const bool may_alarm =
-            f->held.fate == TRASH_FATE_LOST || f->held.fate == TRASH_FATE_REACHABLE;
-
-        if (is_held_only_as_mass(&f->held) && may_alarm && !is_releasable(f))
-            r = mark_expected(l, f);
-    }
-    if (r < 0 || l->is_stopping)
-        return;
-    r = change(l, trash_op_end_mass(l->state.held_files));
-    for (size_t n = 0; r == 0 && n < l->count && !l->is_stopping; n++) {
-        if (!is_releasable(held_file_at(l, n)))
-            continue;
-        r = release_duplicate(l, held_file_at(l, n));
-        released += r == 0;
-    }
-    if (released > 0)
-        vs_info("trash: %llu held files have equal ones in their directories -> released",
-                (unsigned long long)released);
-}
-
 /* Once a good replacement has settled, its own loss would raise the alarm, and its edits must not.
  */
 static int expect_replaced_files(struct held_files *l)
@@ -284,8 +212,6 @@ void trash_alarms_settle(struct trash_alarms *a)
     struct held_files *l = &a->files;
     VS_LOCK_SCOPE(&a->lock);
 
-    if (refresh(a, TRASH_ALARMS_RECENT) <= 0 || expect_replaced_files(l) < 0)
-        return;
-    if (is_mass_harmless(l))
-        end_harmless_mass(l);
+    if (refresh(a, TRASH_ALARMS_RECENT) > 0)
+        (void)expect_replaced_files(l);
 }

@@ -20,8 +20,6 @@ void trash_alarms_stop(struct trash_alarms *a);
 void trash_alarms_free(struct trash_alarms *a);
 
 int trash_alarms_get(struct trash_alarms *a, enum trash_alarms_age age, struct trash_alarm *ret);
-/* See trash_alarm_archive_bytes(). This does not block, and allows NULL. */
-uint64_t trash_alarms_archive_bytes(struct trash_alarms *a, const struct trash_state *now);
 /* Whether the last result has this record among its files. */
 bool trash_alarms_include(struct trash_alarms *a, uint64_t seq);
 /* The same, or it is an older copy of one of them, which would raise the next alarm. */
@@ -32,9 +30,8 @@ int trash_alarms_expect(struct trash_alarms *a, uint64_t seq);
 /* The owner is about to release the files below `folder`. That is also consent to the loss of the
  * same bytes elsewhere, which stay held. */
 int trash_alarms_note_release(struct trash_alarms *a, const char *folder);
-/* Record which changes have proved harmless, so that they raise no alarm later. If that is a mass
- * change, stop holding further changes of its subtree, and release the duplicates that it has
- * replaced. What fails is left to the next call. */
+/* Record which changes have proved harmless, so that they raise no alarm later. What fails is left
+ * to the next call. */
 void trash_alarms_settle(struct trash_alarms *a);
 
 #endif

@@ -2,6 +2,7 @@
 #include "fs/mount/trash/keeper/trash_expiry.h"
 #include "common/base/err.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
+#include "meta/client/trash_index.h"
 #include "meta/client/trash_read.h"
 #include "meta/model/trash_op.h"
 #include <stdlib.h>
@@ -60,7 +61,7 @@ static bool is_expiry_due(struct vsfs *fs, const struct trash_state *s)
     return has_record && (s->days == 0 || t.time.s <= limit_s);
 }
 
-/* An entry shows the rules that a day without changes was no outage. */
+/* The witnesses need a day of running time after a change. */
 static bool is_uptime_report_due(struct trash_expiry *x, const struct trash_state *s)
 {
     if (s->next_seq != x->last_seq) {
@@ -118,6 +119,26 @@ static int64_t history_needed_s(struct vsfs *fs)
     return alarm.files > 0 ? alarm.since_s : INT64_MAX;
 }
 
+/* Cameras make more records in a year than an index holds. A rename takes two of its events. */
+static void trim_log(struct trash_expiry *x, const struct trash_state *s, int64_t history_s)
+{
+    const uint64_t records_max = trash_index_capacity() / 2;
+    const uint64_t first =
+        s->classes.trim_from > s->expire_from ? s->classes.trim_from : s->expire_from;
+    const int64_t week_ago_s = s->classes.witness.trusted.wall_s - RETENTION_WEEK_S;
+    struct ns_answer answer;
+
+    if (s->next_seq - first <= records_max || week_ago_s < 0)
+        return;
+    do {
+        struct ns_entry e =
+            trash_op_trim(records_max, history_s < week_ago_s ? history_s : week_ago_s);
+
+        if (meta_change(x->fs->meta, x->fs->clock, &e, &answer) < 0)
+            return;
+    } while (!*x->is_stopping && trash_has_more(&answer));
+}
+
 void trash_expiry_run(struct trash_expiry *x, const struct trash_state *s)
 {
     struct clock_witness witness;
@@ -138,7 +159,9 @@ void trash_expiry_run(struct trash_expiry *x, const struct trash_state *s)
     } while (!*x->is_stopping && trash_has_more(&answer));
     x->reported_s = vs_uptime_s();
     x->reported_seq = s->next_seq;
-    if (trash_state_read(x->fs->meta, &after) == 0 && after.days > 0 &&
-        is_expiry_due(x->fs, &after))
+    if (trash_state_read(x->fs->meta, &after) < 0)
+        return;
+    if (after.days > 0 && is_expiry_due(x->fs, &after))
         postpone(x, &after);
+    trim_log(x, &after, history_s);
 }

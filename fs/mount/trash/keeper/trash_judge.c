@@ -7,8 +7,10 @@
 #include "ingest/cut/box_scan_whole.h"
 #include "meta/model/trash_op.h"
 #include "meta/names/read_section.h"
+#include <string.h>
 
-#define SCAN_READS_MAX 16
+#define SCAN_READS_MAX    16
+#define PHOTO_START_BYTES 12
 
 struct scan {
     struct vsfs *fs;
@@ -71,6 +73,62 @@ bool trash_judge_pending(struct vsfs *fs, uint64_t ino)
         return false;
     e = trash_op_judge(ino, attr.version, whole_bytes);
     return meta_change(fs->meta, fs->clock, &e, NULL) == 0;
+}
+
+static bool begins_like_photo(const uint8_t start[PHOTO_START_BYTES])
+{
+    static const struct {
+        size_t at, len;
+        const char *magic;
+    } signatures[] = { { 0, 3, "\xff\xd8\xff" },
+                       { 0, 4, "\x89PNG" },
+                       { 0, 4, "GIF8" },
+                       { 8, 4, "WEBP" },
+                       { 4, 4, "ftyp" } };
+
+    for (size_t n = 0; n < sizeof(signatures) / sizeof(signatures[0]); n++)
+        if (memcmp(start + signatures[n].at, signatures[n].magic, signatures[n].len) == 0)
+            return true;
+    return false;
+}
+
+enum retention_format trash_judge_photo(struct vsfs *fs, uint64_t ino)
+{
+    uint8_t start[PHOTO_START_BYTES] = { 0 };
+    struct scan scan = { .fs = fs };
+    struct ns_attr attr;
+    const bool is_read = !trash_judge_is_being_written(fs, ino) &&
+                         content_load_wait(fs->meta, ino, &scan.content, &attr) == 0 &&
+                         (attr.size == 0 || scan_read(&scan, 0, start, sizeof(start)) >= 0);
+
+    content_put(scan.content);
+    if (!is_read)
+        return RETENTION_FORMAT_PENDING;
+    return begins_like_photo(start) ? RETENTION_FORMAT_PHOTO : RETENTION_FORMAT_OPAQUE;
+}
+
+void trash_judge_media(struct vsfs *fs, uint64_t ino, bool checks_end, struct retention_file *f)
+{
+    struct meta_req q = { .op = META_MEDIA, .ino = ino };
+    struct mf_media media = { .duration_ms = 0 };
+    uint64_t whole_bytes = 0;
+    struct ns_attr attr;
+    int r;
+
+    f->format = RETENTION_FORMAT_PENDING;
+    if (checks_end && !measure_file(fs, ino, &attr, &whole_bytes))
+        return;
+    r = meta_call(fs->meta, &q);
+    if (r == 0)
+        r = mf_media_decode(q.bytes.data, q.bytes.len, &media);
+    if (r == 0 && media.container[0] != '\0' && whole_bytes <= f->size) {
+        f->format = trash_video_ms(&media) > 0 ? RETENTION_FORMAT_VIDEO : RETENTION_FORMAT_AUDIO;
+        f->duration_ms = media.duration_ms;
+    } else if (r == 0 || r == -ENODATA) {
+        f->format = RETENTION_FORMAT_OPAQUE;
+    }
+    mf_media_close(&media);
+    vs_buf_close(&q.bytes);
 }
 
 int trash_judge_is_sound(struct vsfs *fs, uint64_t ino, uint64_t old_ms)

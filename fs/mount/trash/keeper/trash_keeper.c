@@ -2,23 +2,23 @@
 #include "fs/mount/trash/keeper/trash_keeper.h"
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
-#include "common/base/decimal.h"
 #include "common/base/err.h"
-#include "common/base/log.h"
 #include "common/os/min_timeout.h"
 #include "common/os/worker.h"
+#include "fs/mount/trash/keeper/examiner.h"
 #include "fs/mount/trash/keeper/open_writers.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_expiry.h"
 #include "fs/mount/trash/keeper/trash_judge.h"
+#include "fs/mount/trash/keeper/trash_policy.h"
+#include "fs/mount/trash/keeper/trash_report.h"
+#include "fs/mount/trash/keeper/trash_room.h"
+#include "fs/mount/trash/keeper/trash_setup.h"
 #include "fs/mount/trash/keeper/trash_yield.h"
 #include "fs/mount/trash/keeper/yield_debt.h"
 #include "meta/client/trash_read.h"
 #include "meta/fence/id_fence.h"
-#include "meta/inventory/store_domains.h"
 #include "meta/model/record.h"
-#include "meta/model/trash_op.h"
-#include "meta/report/nodes_report.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,7 +27,7 @@
 #define POLL_NS       (20 * VS_NS_PER_MS)
 #define DEBT_POLL_NS  (200 * VS_NS_PER_MS)
 #define DEBT_ROUND_NS (5 * VS_NS_PER_S)
-#define REFRESH_NS    (500 * VS_NS_PER_MS)
+#define PROOF_S       600 /* The proven time may lag so far while a write waits. */
 /* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
 #define SETTLE_NS     (3 * VS_NS_PER_S)
 #define COLLECT_NS    (60 * VS_NS_PER_S)
@@ -37,12 +37,17 @@
 struct trash_keeper {
     struct vsfs *fs;
     struct vs_worker worker;
-    _Atomic bool is_unused; /* the trash is off and empty, as of the last round */
+    _Atomic bool is_unused;  /* the trash is off and empty, as of the last round */
+    _Atomic bool is_started; /* trash_keeper_init_library() has had its turn */
     _Atomic bool is_stopping;
     _Atomic bool is_space_wanted; /* an upload has found the nodes low on space */
+    _Atomic bool lacks_receiver;  /* of alerts */
+    struct examiner *examiner;
     /* Only the worker uses these. */
-    int64_t expiry_s; /* of the next look for expired files, by vs_uptime_s() */
-    bool is_settling; /* space of purged files may still arrive */
+    int64_t proof_s;                /* of the last report of the time for a write */
+    struct yield_debt reserve_debt; /* It stops the purges for the reserve, and raises no alarm. */
+    int64_t expiry_s;               /* of the next look for expired files, by vs_uptime_s() */
+    bool is_settling;               /* space of purged files may still arrive */
     uint64_t last_query;
     struct trash_yield yield;
     struct trash_expiry expiry;
@@ -70,109 +75,7 @@ static void schedule(struct trash_keeper *k, int64_t delay_ns)
     vs_worker_wake(&k->worker, delay_ns);
 }
 
-static int change(struct vsfs *fs, struct ns_entry e, struct ns_answer *ret)
-{
-    return meta_change(fs->meta, fs->clock, &e, ret);
-}
-
 /* ---- free space ---- */
-
-/* The failure domain with the least free space among those that a new chunk needs. */
-struct space {
-    uint64_t free_bytes, machine;
-    uint64_t wanted_bytes;       /* below this the trash yields; below half of it uploads wait */
-    uint64_t file_bytes_per_100; /* so much must be deleted to free 100 bytes there */
-    uint64_t total_bytes, device;
-};
-
-static int space_cmp(const void *a, const void *b)
-{
-    const struct space *x = a, *y = b;
-
-    return x->free_bytes > y->free_bytes ? -1 : x->free_bytes < y->free_bytes;
-}
-
-static unsigned index_of(uint64_t *list, unsigned *count, uint64_t value)
-{
-    unsigned n = 0;
-
-    while (n < *count && list[n] != value)
-        n++;
-    list[n] = value;
-    *count += n == *count;
-    return n;
-}
-
-/* Choose `needed` of the sorted domains, at most `per_machine` on a machine, and return the last.
- */
-static struct space space_last(const struct space *sorted, unsigned count, unsigned needed,
-                               unsigned per_machine)
-{
-    struct space last = sorted[0];
-
-    for (unsigned n = 0, chosen = 0; n < count && chosen < needed; n++) {
-        unsigned before = 0;
-
-        for (unsigned k = 0; k < n; k++)
-            before += sorted[k].machine == sorted[n].machine;
-        if (before >= per_machine)
-            continue;
-        last = sorted[n];
-        chosen++;
-    }
-    return last;
-}
-
-/* The trash yields before a node counts as full, so that it causes no alert. */
-static struct space space_find(struct store_set *set)
-{
-    const struct store_domains domains = store_domains(set);
-    const struct vs_redundancy red = store_domains_form(&domains);
-    struct space best[STORE_SET_MAX] = { { 0 } }, last, narrow;
-    uint64_t domain[STORE_SET_MAX], device[STORE_SET_MAX];
-    unsigned domain_count = 0, device_count = 0, needed = (unsigned)red.k + red.m;
-
-    for (unsigned i = 0; i < set->count; i++) {
-        struct store_health h;
-        struct space *s;
-
-        store_set_health(set, i, &h);
-        if (h.state != STORE_UP || atomic_load(&set->entries[i].takes) >= STORE_TAKES_NOTHING)
-            continue;
-        (void)index_of(device, &device_count, h.device);
-        s = &best[index_of(domain, &domain_count, store_domain(&set->entries[i], i))];
-        if (h.free_bytes < s->free_bytes)
-            continue;
-        *s =
-            (struct space){ h.free_bytes,  h.machine, 2 * nodes_report_full_bytes(h.total_bytes), 0,
-                            h.total_bytes, h.device };
-        s->wanted_bytes = s->wanted_bytes < h.total_bytes / 4 ? s->wanted_bytes : h.total_bytes / 4;
-    }
-    if (red.kind == VS_RED_NONE || needed == 0 || domain_count == 0)
-        return (struct space){ 0 }; /* Space would not help. */
-    qsort(best, domain_count, sizeof(*best), space_cmp);
-    last = space_last(best, domain_count, needed, domains.spreads ? red.m : needed);
-    last.file_bytes_per_100 = 100 * red.k * device_count / needed;
-    /* While some disks are full, chunks get narrower, and in the end whole copies go to the rest.
-     */
-    narrow = space_last(best, domain_count, red.m + 1u, domains.spreads ? red.m : needed);
-    narrow.file_bytes_per_100 = 100;
-    if (nodes_report_is_smaller(last.total_bytes, narrow.total_bytes))
-        return narrow;
-    narrow.file_bytes_per_100 = last.file_bytes_per_100;
-    /* Equal disks fill together, so the chunks keep their width. A disk that is far ahead of the
-     * others is filled by something else. */
-    return narrow.free_bytes < narrow.wanted_bytes + narrow.wanted_bytes / 2 &&
-                   last.free_bytes >= last.wanted_bytes / 2
-               ? last
-               : narrow;
-}
-
-static struct space space_refresh(struct vsfs *fs)
-{
-    store_set_refresh(&fs->stores, REFRESH_NS);
-    return space_find(&fs->stores);
-}
 
 static bool has_waiting_chunk(struct trash_keeper *k)
 {
@@ -181,30 +84,8 @@ static bool has_waiting_chunk(struct trash_keeper *k)
     return k->awaited > k->ended;
 }
 
-/* *ret_node is a node on that file system, or NULL if none is up. */
-static struct yield_reading device_read(struct store_set *set, uint64_t device,
-                                        const char **ret_node)
-{
-    uint64_t free_bytes = 0, payload_bytes = 0;
-
-    *ret_node = NULL;
-    for (unsigned i = 0; i < set->count; i++) {
-        struct store_health h;
-
-        store_set_health(set, i, &h);
-        if (!store_health_is_readable(&h) || h.device != device || store_set_is_removed(set, i))
-            continue;
-        *ret_node = set->entries[i].name;
-        free_bytes = h.free_bytes > free_bytes ? h.free_bytes : free_bytes;
-        payload_bytes += h.payload_bytes;
-    }
-    return (struct yield_reading){ .capacity_bytes = free_bytes + payload_bytes,
-                                   .free_bytes = free_bytes,
-                                   .time_s = vs_uptime_s() };
-}
-
 /* A debt matters only while space is low, and while its disk is up. */
-static enum yield_debt_state debt_update(struct trash_keeper *k, const struct space *space,
+static enum yield_debt_state debt_update(struct trash_keeper *k, const struct trash_room *space,
                                          const char **ret_node)
 {
     struct yield_reading now;
@@ -212,7 +93,7 @@ static enum yield_debt_state debt_update(struct trash_keeper *k, const struct sp
 
     if (k->debt.owed_bytes == 0)
         return YIELD_DEBT_PAID;
-    now = device_read(&k->fs->stores, k->debt.device, ret_node);
+    now = trash_room_read_device(&k->fs->stores, k->debt.device, ret_node);
     if (*ret_node != NULL && space->free_bytes < space->wanted_bytes)
         return yield_debt_update(&k->debt, &now);
     k->debt = (struct yield_debt){ .owed_bytes = 0 };
@@ -228,20 +109,20 @@ static bool is_debt_undecided(struct trash_keeper *k)
 
 /* Let the collector work for a moment, update `space`, and return by how much it has grown. Only
  * increases count, because uploads use the space meanwhile. */
-static uint64_t space_poll(struct trash_keeper *k, struct space *space)
+static uint64_t space_poll(struct trash_keeper *k, struct trash_room *space)
 {
     const uint64_t before = space->free_bytes;
     const char *node;
 
     collect_set_need(k->fs->collect, COLLECT_FOR_UPLOADS, has_waiting_chunk(k));
     (void)vs_worker_sleep(&k->worker, POLL_NS);
-    *space = space_refresh(k->fs);
+    *space = trash_room_refresh(k->fs);
     (void)debt_update(k, space, &node);
     return space->free_bytes > before ? space->free_bytes - before : 0;
 }
 
 /* Wait for space that is on its way, as long as an upload needs it. Returns the state then. */
-static enum yield_debt_state debt_await(struct trash_keeper *k, struct space *space)
+static enum yield_debt_state debt_await(struct trash_keeper *k, struct trash_room *space)
 {
     const char *node;
     enum yield_debt_state state = debt_update(k, space, &node);
@@ -258,11 +139,11 @@ static enum yield_debt_state debt_await(struct trash_keeper *k, struct space *sp
 const char *trash_keeper_node_keeping_space(struct trash_keeper *k)
 {
     const char *node = NULL;
-    struct space space;
+    struct trash_room space;
 
     if (k == NULL || k->is_unused)
         return NULL;
-    space = space_find(&k->fs->stores);
+    space = trash_room_find(&k->fs->stores);
     return debt_update(k, &space, &node) == YIELD_DEBT_OVERDUE ? node : NULL;
 }
 
@@ -270,7 +151,7 @@ const char *trash_keeper_node_keeping_space(struct trash_keeper *k)
  * files the collector is slower than a writer, and purging more would not speed it up.
  *
  * True: the trash need not yield, because there is enough space now, or more is still arriving. */
-static bool backlog_await(struct trash_keeper *k, struct space *space)
+static bool backlog_await(struct trash_keeper *k, struct trash_room *space)
 {
     const int64_t deadline_ns = vs_now_ns(&vs_clock_system) + vs_timeout_ns(COLLECT_NS);
     const uint64_t pass = collect_wake(k->fs->collect);
@@ -289,7 +170,7 @@ static bool backlog_await(struct trash_keeper *k, struct space *space)
 
 /* Wait until the space of purged files arrives. The collector does not see them before all mounts
  * have closed them. False: it has not arrived. */
-static bool space_await(struct trash_keeper *k, struct space space, uint64_t expected)
+static bool space_await(struct trash_keeper *k, struct trash_room space, uint64_t expected)
 {
     int64_t began_ns = vs_now_ns(&vs_clock_system), now_ns = began_ns, busy_ns = began_ns;
     uint64_t gained = 0;
@@ -309,22 +190,41 @@ static bool space_await(struct trash_keeper *k, struct space space, uint64_t exp
     return gained >= expected;
 }
 
+/* Make the ledger show all that may give way. Writes are admitted by it. */
+static void prepare_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
+{
+    const int64_t now_s = vsfs_now(k->fs).s;
+    const bool is_proof_old = s->classes.witness.trusted.wall_s < now_s - PROOF_S;
+
+    (void)examiner_run(k->examiner, EXAMINER_DUE);
+    (void)examiner_run(k->examiner, EXAMINER_SPACE);
+    if (is_refused && is_proof_old && llabs(now_s - k->proof_s) >= PROOF_S) {
+        k->proof_s = now_s;
+        trash_yield_prove_time(&k->yield);
+    }
+}
+
 /* Returns whether space was freed. */
 static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bool is_refused)
 {
     struct meta_req req = { .op = META_STATS };
     const bool can_yield = s->bytes > s->held_bytes;
-    const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused;
-    struct space space = space_find(&k->fs->stores);
+    /* A repair does not wait for the keeper, so it gets the margin of a write while a node is down.
+     */
+    const bool is_wanted = atomic_exchange(&k->is_space_wanted, false) || is_refused ||
+                           !trash_room_is_known(&k->fs->stores);
+    struct trash_room space = trash_room_find(&k->fs->stores);
     struct yield_reading before;
     uint64_t wanted, freed;
     const char *node;
 
     (void)debt_update(k, &space, &node);
+    if (can_yield && (is_refused || (is_wanted && space.free_bytes < space.wanted_bytes)))
+        prepare_yield(k, s, is_refused);
     if (!is_wanted || (!can_yield && !k->is_settling) ||
         (space.free_bytes >= space.wanted_bytes && !is_refused))
         return false;
-    space = space_refresh(k->fs);
+    space = trash_room_refresh(k->fs);
     if (space.free_bytes >= space.wanted_bytes)
         return false;
     if (can_yield && backlog_await(k, &space))
@@ -336,11 +236,12 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
         return false;
     if (space.free_bytes >= space.wanted_bytes)
         return true;
-    before = device_read(&k->fs->stores, space.device, &node);
+    before = trash_room_read_device(&k->fs->stores, space.device, &node);
     if (space.free_bytes < space.wanted_bytes / 4) /* So little may be merely preallocated. */
         before.hidden_bytes = space.total_bytes / 100 * RESERVES_PERCENT;
     wanted = (space.wanted_bytes - space.free_bytes) * space.file_bytes_per_100 / 100 + 1;
-    freed = can_yield ? trash_yield(&k->yield, s, wanted) : 0;
+    freed =
+        can_yield ? trash_yield(&k->yield, (struct retention_space){ .wanted_bytes = wanted }) : 0;
     if (freed == 0) { /* Nothing is left, but the last of what has yielded may be on its way. */
         k->is_settling = k->is_settling && space_await(k, space, 1);
         return k->is_settling;
@@ -354,17 +255,48 @@ static bool keeper_yield(struct trash_keeper *k, const struct trash_state *s, bo
     return true;
 }
 
+/* Keep space for a repair, and expire routine content. The free space counts only if all that was
+ * purged has arrived. */
+static void keeper_keep_reserve(struct trash_keeper *k, const struct trash_state *s)
+{
+    struct store_set *set = &k->fs->stores;
+    struct meta_req req = { .op = META_STATS };
+    struct retention_space space = { .free_bytes = 0 };
+    struct trash_room fullest;
+    struct yield_reading before;
+    const char *node;
+    uint64_t freed;
+
+    if (s->files == s->held_files || meta_call(k->fs->meta, &req) < 0 || req.stats.brake[0] != '\0')
+        return;
+    fullest = trash_room_find(set);
+    before = trash_room_read_device(set, k->reserve_debt.device, &node);
+    if (node == NULL)
+        k->reserve_debt = (struct yield_debt){ .owed_bytes = 0 };
+
+    const bool has_arrived = yield_debt_update(&k->reserve_debt, &before) == YIELD_DEBT_PAID &&
+                             req.stats.released_waiting == 0;
+
+    if (has_arrived && trash_room_is_known(set) && fullest.total_bytes > 0)
+        space = trash_room_of_library(set, s, req.stats.logical_bytes);
+    before = trash_room_read_device(set, fullest.device, &node);
+    freed = trash_yield(&k->yield, space);
+    if (freed > 0 && space.capacity_bytes > 0)
+        yield_debt_add(&k->reserve_debt, fullest.device, &before,
+                       freed * 100 / (fullest.file_bytes_per_100 + 1));
+}
+
 bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
 {
     struct trash_keeper *k = ((struct vsfs *)fs)->trash;
-    struct space space;
+    struct trash_room space;
     bool waits;
 
     if (k == NULL || k->is_unused || k->is_stopping) {
         *ticket = 0;
         return false;
     }
-    space = space_find(&k->fs->stores);
+    space = trash_room_find(&k->fs->stores);
     waits = is_refused || space.free_bytes < space.wanted_bytes / 2;
     if (waits || space.free_bytes < space.wanted_bytes)
         k->is_space_wanted = true;
@@ -388,10 +320,40 @@ bool trash_keeper_awaits_space(void *fs, bool is_refused, uint64_t *ticket)
 
 bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes)
 {
-    const struct space space = space_refresh(fs);
+    const struct trash_room space = trash_room_refresh(fs);
 
     return space.free_bytes > space.wanted_bytes &&
            (space.free_bytes - space.wanted_bytes) / 100 * space.file_bytes_per_100 > bytes;
+}
+
+uint64_t trash_keeper_df_bytes(struct vsfs *fs, const struct trash_state *s, uint64_t dir)
+{
+    const struct retention_ledger *l = &s->classes.ledger;
+    const uint64_t all = s->bytes - l->archived_bytes;
+    const uint64_t yielding = trash_yielding_bytes(&s->classes);
+
+    if (yielding >= all || !s->classes.is_on || dir == 0)
+        return all;
+    if (fs->trash != NULL && examiner_knows_recorder(fs->trash->examiner, dir))
+        return retention_recorder_df_bytes(l, 0, l->classes[RETENTION_UNEXAMINED].bytes,
+                                           s->classes.witness.trusted.wall_s);
+
+    const enum trash_policy policy = trash_policy_above(fs->meta, dir);
+
+    return policy == TRASH_POLICY_NO_HOLD || policy == TRASH_POLICY_OFF ? yielding : all;
+}
+
+/* ---- classes ---- */
+
+int trash_keeper_examine_all(struct trash_keeper *k)
+{
+    return k != NULL ? examiner_run(k->examiner, EXAMINER_ALL) : 0;
+}
+
+void trash_keeper_note_no_receiver(struct trash_keeper *k)
+{
+    if (k != NULL)
+        k->lacks_receiver = true;
 }
 
 /* ---- time ---- */
@@ -399,22 +361,6 @@ bool trash_keeper_has_room(struct vsfs *fs, uint64_t bytes)
 int64_t trash_keeper_running_s(struct trash_keeper *k)
 {
     return k != NULL ? trash_expiry_running_s(&k->expiry) : -ENODATA;
-}
-
-int trash_keeper_redate(struct vsfs *fs, bool is_confirmed)
-{
-    struct ns_answer answer;
-    struct trash_clock clock;
-    int r = trash_clock_read(fs->meta, &clock);
-
-    if (r < 0 || !(is_confirmed || trash_clock_needs_redating(&clock, vsfs_now(fs).s)))
-        return r;
-    r = change(fs, trash_op_redate(is_confirmed), &answer);
-    while (r == 0 && trash_has_more(&answer))
-        r = change(fs, trash_op_redate(false), &answer);
-    if (r == 0)
-        vs_info("trash: the clock was ahead -> the changes of that time get the last right time");
-    return r;
 }
 
 /* ---- replacements of videos ---- */
@@ -441,14 +387,32 @@ static void keeper_judge(struct trash_keeper *k)
 
 /* ---- rounds ---- */
 
+/* The work that time makes due. */
+static void keeper_tend(struct trash_keeper *k, struct trash_state *s)
+{
+    if (s->held_files > 0)
+        trash_alarms_settle(k->fs->trash_alarms);
+    (void)trash_setup_redate(k->fs, false);
+    (void)examiner_run(k->examiner, EXAMINER_DUE);
+    if (trash_state_read(k->fs->meta, s) < 0)
+        return;
+    if (k->lacks_receiver)
+        trash_report_note_shown(k->fs, s);
+    trash_expiry_run(&k->expiry, s);
+    keeper_keep_reserve(k, s);
+}
+
 static void keeper_round(struct trash_keeper *k, bool is_refused)
 {
     struct trash_state s;
-    bool is_used = trash_state_read(k->fs->meta, &s) == 0, has_freed, is_expiry_due;
+    bool is_used, has_freed, is_expiry_due;
 
+    if (k->is_started && id_fence_is_open(k->fs->fence))
+        (void)trash_setup_upgrade(k->fs, false);
+    is_used = trash_state_read(k->fs->meta, &s) == 0;
     if (is_used)
         k->is_unused = s.days == 0 && s.files == 0;
-    is_used = is_used && s.next_seq > 1 && id_fence_is_open(k->fs->fence);
+    is_used = is_used && s.classes.is_on && s.next_seq > 1 && id_fence_is_open(k->fs->fence);
     has_freed = is_used && keeper_yield(k, &s, is_refused);
     pthread_mutex_lock(&k->lock);
     k->has_freed = has_freed;
@@ -461,12 +425,9 @@ static void keeper_round(struct trash_keeper *k, bool is_refused)
     trash_yield_small(&k->yield, &s);
     keeper_judge(k);
     is_expiry_due = vs_uptime_s() >= k->expiry_s || s.days == 0;
-    if (s.hold_from == TRASH_FROM_MASS || (s.held_files > 0 && is_expiry_due))
-        trash_alarms_settle(k->fs->trash_alarms);
     if (is_expiry_due) {
         k->expiry_s = vs_uptime_s() + TRASH_KEEPER_INTERVAL_S / 2;
-        (void)trash_keeper_redate(k->fs, false);
-        trash_expiry_run(&k->expiry, &s);
+        keeper_tend(k, &s);
     }
 }
 
@@ -521,26 +482,11 @@ void trash_keeper_note_query(struct trash_keeper *k)
 
 void trash_keeper_init_library(struct vsfs *fs)
 {
-    const char *text = getenv("VSTACK_TRASH_DAYS");
-    struct meta_req req = { .op = META_STATS };
-    uint64_t days = TRASH_DAYS_DEFAULT;
-    struct trash_state s;
-    int r;
-
-    if (text != NULL && (vs_decimal(&text, TRASH_DAYS_MAX, &days) < 0 || *text != '\0')) {
-        vs_warn("VSTACK_TRASH_DAYS is not a number from 0 to %u -> it is ignored", TRASH_DAYS_MAX);
-        days = TRASH_DAYS_DEFAULT;
-    }
-    if (!id_fence_is_open(fs->fence))
+    if (fs->trash == NULL)
         return;
-    if (days == 0 || fs->trash == NULL || meta_call(fs->meta, &req) < 0 || req.stats.files > 0 ||
-        trash_state_read(fs->meta, &s) < 0 || s.next_seq > 0)
-        return;
-    r = change(fs, trash_op_init((uint32_t)days), NULL);
-    if (r < 0 && r != -EEXIST)
-        vs_warn(
-            "trash: cannot be turned on (%s) -> deletions are final; see `vstackfs trash config`",
-            vs_err_text(r));
+    if (id_fence_is_open(fs->fence))
+        trash_setup_library(fs);
+    fs->trash->is_started = true;
     trash_keeper_wake(fs->trash);
 }
 
@@ -551,7 +497,13 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
     if (k == NULL)
         return -ENOMEM;
     k->fs = fs;
-    k->yield = (struct trash_yield){ .fs = fs, .is_stopping = &k->is_stopping };
+    k->examiner = examiner_new(fs, &k->is_stopping);
+    if (k->examiner == NULL) {
+        free(k);
+        return -ENOMEM;
+    }
+    k->yield =
+        (struct trash_yield){ .fs = fs, .expiry = &k->expiry, .is_stopping = &k->is_stopping };
     trash_expiry_init(&k->expiry, fs, &k->is_stopping);
     pthread_mutex_init(&k->lock, NULL);
     pthread_mutex_init(&k->debt_lock, NULL);
@@ -572,6 +524,7 @@ void trash_keeper_free(struct trash_keeper *k)
 {
     if (k == NULL)
         return;
+    examiner_free(k->examiner);
     pthread_mutex_destroy(&k->debt_lock);
     pthread_mutex_destroy(&k->lock);
     free(k);

@@ -1,7 +1,8 @@
-/* trash_keeper: expires the trash, makes it yield to new data, and has replacements of videos
- * judged. Every mount that may write runs one; the journal makes their work consistent.
+/* trash_keeper: has the items of the trash examined, expires them, and makes them yield to new data
+ * (docs/internals/RETENTION.md). Every mount that may write runs one; the journal makes their work
+ * consistent.
  *
- * Happy path: when the nodes get low on space, the oldest trash is purged in the background. An
+ * Happy path: when the nodes get low on space, what may give way is purged in the background. An
  * upload waits only if it has outrun that. Failure: what fails is tried again in the next round,
  * and an upload waits only as long as the rounds free space.
  *
@@ -10,6 +11,7 @@
 #define VS_FS_MOUNT_TRASH_KEEPER_TRASH_KEEPER_H
 
 #include "fs/mount/inode/vsfs.h"
+#include "meta/model/trash.h"
 
 #define TRASH_KEEPER_INTERVAL_S 60
 
@@ -20,9 +22,18 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs);
 void trash_keeper_stop(struct trash_keeper *k);
 void trash_keeper_free(struct trash_keeper *k);
 
-/* Turn the trash on if the library has never been used, for VSTACK_TRASH_DAYS of the environment or
- * TRASH_DAYS_DEFAULT. This blocks. */
+/* Call trash_setup_library() if the library may be changed. This blocks. */
 void trash_keeper_init_library(struct vsfs *fs);
+
+/* Examine all items now, so that those are held which would be within the hour. This blocks. */
+int trash_keeper_examine_all(struct trash_keeper *k);
+/* This mount sends no alerts, so its `status` is the report (fs/mount/trash/keeper/trash_report.h).
+ */
+void trash_keeper_note_no_receiver(struct trash_keeper *k);
+/* Return the bytes of the trash that `df` counts as free in a directory, or for 0 in the library:
+ * all but an archive's, so that a job which deletes until there is space stops. A recorder fills
+ * what `df` shows, so it sees only what may give way to it. This blocks, and needs no keeper. */
+uint64_t trash_keeper_df_bytes(struct vsfs *fs, const struct trash_state *s, uint64_t dir);
 
 /* The settings or the holds have changed. */
 void trash_keeper_wake(struct trash_keeper *k);
@@ -42,8 +53,5 @@ const char *trash_keeper_node_keeping_space(struct trash_keeper *k);
 
 /* See trash_expiry_running_s(). This blocks. */
 int64_t trash_keeper_running_s(struct trash_keeper *k);
-/* Correct the times of the log if the clock has returned from the future, or if the user has
- * confirmed it. This blocks, and needs no keeper. */
-int trash_keeper_redate(struct vsfs *fs, bool is_confirmed);
 
 #endif

@@ -2,6 +2,8 @@
 #include "fs/mount/trash/past/action.h"
 #include "common/base/array.h"
 #include "common/base/assert.h"
+#include <stdlib.h>
+#include <string.h>
 
 void action_list_close(struct action_list *l)
 {
@@ -43,6 +45,40 @@ bool action_has_lost_content(const struct action *a)
 {
     return (a->kind == ACTION_LINK || a->kind == ACTION_REVERT) &&
            (a->status == -ENODATA || a->status == -ENOENT);
+}
+
+bool action_has_lost_routine(const struct action *a)
+{
+    return action_has_lost_content(a) && (a->record->flags & TRASH_F_PURGED) != 0 &&
+           a->record->standing.class == RETENTION_ROUTINE;
+}
+
+static int compare_places(const void *a, const void *b)
+{
+    const struct trash_place *x = a, *y = b;
+
+    if (x->dir != y->dir)
+        return x->dir < y->dir ? -1 : 1;
+    if (x->name_len != y->name_len)
+        return x->name_len < y->name_len ? -1 : 1;
+    return memcmp(x->name, y->name, x->name_len);
+}
+
+void action_list_cancel_removals_of_routine(struct action_list *l)
+{
+    struct trash_place *names = action_list_alloc(l, (l->count + 1) * sizeof(*names));
+    size_t count = 0;
+
+    for (size_t n = 0; names != NULL && n < l->count; n++)
+        if (l->v[n].kind == ACTION_LINK && action_has_lost_routine(&l->v[n]))
+            names[count++] = l->v[n].to;
+    if (count == 0)
+        return;
+    qsort(names, count, sizeof(*names), compare_places);
+    for (struct action *a = l->v; a < l->v + l->count; a++)
+        if (a->kind == ACTION_UNLINK && a->status == ACTION_DUE &&
+            bsearch(&a->from, names, count, sizeof(*names), compare_places) != NULL)
+            a->status = -ECANCELED;
 }
 
 void action_list_cancel_removals(struct action_list *l)

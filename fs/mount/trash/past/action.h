@@ -61,6 +61,10 @@ void *action_list_alloc(struct action_list *l, size_t bytes);
 
 /* Whether this result of the action means that a file or version cannot come back. */
 bool action_has_lost_content(const struct action *a);
+/* The same, but it was routine, and so blocks only its own name. */
+bool action_has_lost_routine(const struct action *a);
+/* Cancel the removals of the files that have such a name. */
+void action_list_cancel_removals_of_routine(struct action_list *l);
 /* Cancel the removals that are still due. */
 void action_list_cancel_removals(struct action_list *l);
 

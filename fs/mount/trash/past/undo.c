@@ -257,9 +257,12 @@ static void spare_replacements(struct undo *u)
     bool has_lost_content = u->q->is_log_incomplete;
 
     for (size_t n = 0; n < u->list->count; n++)
-        has_lost_content |= action_has_lost_content(&u->list->v[n]);
+        has_lost_content |=
+            action_has_lost_content(&u->list->v[n]) && !action_has_lost_routine(&u->list->v[n]);
     if (has_lost_content && !u->q->is_forced && PX_MUTANT != 83)
         action_list_cancel_removals(u->list);
+    else if (!u->q->is_forced)
+        action_list_cancel_removals_of_routine(u->list);
 }
 
 int undo_plan(const struct undo_request *q, struct undo_live *live, struct action_list *ret)

@@ -188,24 +188,33 @@ int point_lookup(const struct snapshot_env *s, const char *name, uint64_t *ret)
     return is_now || strcmp(name, canonical) == 0 ? 0 : -ENOENT;
 }
 
+/* Each hour of a day, each day of a month, and then the first day of each month. */
+static bool is_listed(time_t time_s, int64_t now_s)
+{
+    struct tm tm;
+
+    if (time_s > now_s - TRASH_DAY_S)
+        return true;
+    if (time_s % TRASH_DAY_S != 0)
+        return false;
+    return time_s > now_s - RETENTION_MONTH_S || gmtime_r(&time_s, &tm)->tm_mday == 1;
+}
+
 int point_each(const struct snapshot_env *s, point_fn *fn, void *arg)
 {
     const int64_t now_s = vsfs_now(s->fs).s;
     struct trash_window w;
-    uint64_t yielded_seq;
     int64_t after_s;
     struct point p;
     int r = window_read(s, &w, &after_s);
 
-    if (r == 0)
-        r = trash_index_yielded(s->index, &yielded_seq);
     if (r < 0)
         return r;
     if (after_s < now_s - (int64_t)w.state.days * TRASH_DAY_S)
         after_s = now_s - (int64_t)w.state.days * TRASH_DAY_S;
     for (int64_t time_s = now_s - now_s % HOUR_S; r == 0 && time_s > after_s; time_s -= HOUR_S)
-        if ((time_s > now_s - TRASH_DAY_S || time_s % TRASH_DAY_S == 0) &&
-            point_find(s, &w, id_of_time(time_s), &p) && p.cut > yielded_seq)
+        if (is_listed(time_s, now_s) && point_find(s, &w, id_of_time(time_s), &p) &&
+            p.cut > w.state.classes.yielded_seq)
             r = fn(&p, arg);
     return r;
 }

@@ -10,6 +10,7 @@
 #include "common/base/err.h"
 #include "meta/model/record.h"
 #include "meta/model/trash.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/read.h"
 #include "tests/support/ns_fixture.h"
 
@@ -347,9 +348,34 @@ static void an_old_file_that_is_rewritten_often_is_no_mass_change(void **state)
     assert_int_equal(state_of(f).held_files, 0);
 }
 
-static void ids_are_released_when_no_version_has_them_and_not_before(void **state)
+static int on_record(struct nsf *f, enum trash_op what, uint64_t seq)
 {
-    struct nsf *f = with_trash(state);
+    struct trash_marks marks = { .count = 0 };
+    struct ns_entry e;
+
+    trash_marks_add(&marks, (struct trash_mark){ .seq = seq });
+    e = trash_op_mark(what, &marks);
+    return nsf_do(f, &e);
+}
+
+static void release(struct nsf *f, uint64_t seq)
+{
+    if (state_of(f).classes.is_on)
+        assert_int_equal(on_record(f, TRASH_OP_END_HOLD, seq), 0);
+    else
+        (void)op(f, TRASH_OP_RELEASE, seq);
+}
+
+/* With classes, any version may go first. */
+static int purge_one(struct nsf *f, unsigned pick)
+{
+    if (state_of(f).classes.is_on)
+        return on_record(f, TRASH_OP_DELETE, state_of(f).next_seq - pick % 16);
+    return op(f, TRASH_OP_YIELD, 1);
+}
+
+static void change_versions_at_random(struct nsf *f)
+{
     const uint64_t ino = (uint64_t)nsf_big_file(f, NS_INO_ROOT, "video", PARTS, 0);
     uint64_t random = 1, last_seq;
 
@@ -366,11 +392,11 @@ static void ids_are_released_when_no_version_has_them_and_not_before(void **stat
         else if (what < 8)
             revert(f, ino, state_of(f).next_seq - pick % 8);
         else if (what < 10)
-            (void)op(f, TRASH_OP_RELEASE, 1 + pick % state_of(f).next_seq);
+            release(f, 1 + pick % state_of(f).next_seq);
+        else if (what == 10 || (state_of(f).classes.is_on && step % 4 != 0))
+            assert_int_equal(purge_one(f, pick), 0);
         else
-            assert_int_equal(op(f, what == 10 ? TRASH_OP_YIELD : TRASH_OP_EMPTY,
-                                what == 10 ? 1 : pick % state_of(f).next_seq),
-                             0);
+            assert_int_equal(op(f, TRASH_OP_EMPTY, pick % state_of(f).next_seq), 0);
         assert_none_in_use_is_released(f, ino, step);
     }
     assert_int_equal(nsf_unlink(f, NS_INO_ROOT, "video"), 0);
@@ -378,7 +404,7 @@ static void ids_are_released_when_no_version_has_them_and_not_before(void **stat
     assert_int_equal(op(f, TRASH_OP_EMPTY, UINT64_MAX), 0);
     assert_none_in_use_is_released(f, ino, 250);
     for (uint64_t seq = 1; seq < state_of(f).next_seq; seq++)
-        (void)op(f, TRASH_OP_RELEASE, seq);
+        release(f, seq);
     do
         assert_int_equal(op(f, TRASH_OP_EMPTY, UINT64_MAX), 0);
     while (f->answer.first != 0);
@@ -388,6 +414,36 @@ static void ids_are_released_when_no_version_has_them_and_not_before(void **stat
     last_seq = f->answer.first;
     for (uint64_t seq = 1; seq < last_seq; seq++)
         assert_true(is_released(f, seq));
+}
+
+static void ids_are_released_when_no_version_has_them_and_not_before(void **state)
+{
+    change_versions_at_random(with_trash(state));
+}
+
+static void that_holds_in_whatever_order_versions_are_purged(void **state)
+{
+    struct nsf *f = with_trash(state);
+
+    assert_int_equal(op(f, TRASH_OP_UPGRADE, 0), 0);
+    change_versions_at_random(f);
+}
+
+static void a_deleted_file_takes_along_the_versions_of_its_appends_and_no_other(void **state)
+{
+    struct nsf *f = with_trash(state);
+
+    assert_int_equal(op(f, TRASH_OP_UPGRADE, 0), 0);
+    for (unsigned is_append = 0; is_append < 2; is_append++) {
+        const uint64_t ino = (uint64_t)nsf_big_file(f, NS_INO_ROOT, "video", PARTS, 0);
+
+        rewrite(f, ino, 0, is_append ? NS_SWAP_ADDS : 0);
+        assert_int_equal(nsf_unlink(f, NS_INO_ROOT, "video"), 0);
+        assert_int_equal(nsf_forget(f, ino), 0);
+        assert_int_equal(on_record(f, TRASH_OP_DELETE, state_of(f).next_seq - 1), 0);
+        assert_int_equal(trash_freed_bytes(&f->answer) > 0, is_append);
+        assert_int_equal(exists(f, (int64_t)ino), !is_append);
+    }
 }
 
 int main(void)
@@ -401,6 +457,8 @@ int main(void)
         NSF_TEST(a_recorder_that_deletes_a_day_at_once_is_not_unusual),
         NSF_TEST(an_old_file_that_is_rewritten_often_is_no_mass_change),
         NSF_TEST(ids_are_released_when_no_version_has_them_and_not_before),
+        NSF_TEST(that_holds_in_whatever_order_versions_are_purged),
+        NSF_TEST(a_deleted_file_takes_along_the_versions_of_its_appends_and_no_other),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

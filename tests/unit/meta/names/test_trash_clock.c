@@ -31,12 +31,35 @@ static void set_day(struct nsf *f, int64_t day)
     f->now.s = START_S + day * TRASH_DAY_S;
 }
 
-static struct nsf *with_trash(void **state)
+static struct nsf *with_old_trash(void **state)
 {
     running_s = 1;
     set_day(*state, 0);
     apply(*state, trash_op_init(7));
     return *state;
+}
+
+static struct nsf *with_trash(void **state)
+{
+    apply(with_old_trash(state), trash_op_upgrade(0));
+    return *state;
+}
+
+static struct trash_state state_of(struct nsf *f)
+{
+    struct ns_key key = ns_key(NS_T_TRASH);
+    struct trash_state s;
+
+    assert_int_equal(ns_read_record(f->kv, &key, NULL, &s), 0);
+    return s;
+}
+
+static void mark(struct nsf *f, enum trash_op op, uint64_t seq)
+{
+    struct trash_marks marks = { .count = 0 };
+
+    trash_marks_add(&marks, (struct trash_mark){ .seq = seq, .class = RETENTION_LAST_COPY });
+    apply(f, trash_op_mark(op, &marks));
 }
 
 static void delete_new_file(struct nsf *f, uint64_t dir)
@@ -45,19 +68,17 @@ static void delete_new_file(struct nsf *f, uint64_t dir)
 
     assert_int_equal(nsf_unlink(f, dir, "file"), 0);
     assert_int_equal(nsf_forget(f, (uint64_t)ino), 0);
+    if (state_of(f).classes.is_on)
+        mark(f, TRASH_OP_CLASSIFY, state_of(f).next_seq - 1);
 }
 
 /* Set the clock to this day, let the trash expire, and return its files. */
 static uint64_t files_on(struct nsf *f, int64_t day)
 {
-    struct ns_key key = ns_key(NS_T_TRASH);
-    struct trash_state s;
-
     set_day(f, day);
     apply(f, trash_op_redate(false));
     apply(f, trash_op_expire(running_s, INT64_MAX));
-    assert_int_equal(ns_read_record(f->kv, &key, NULL, &s), 0);
-    return s.files;
+    return state_of(f).files;
 }
 
 /* The same after a mount has run until that day. */
@@ -98,7 +119,7 @@ static void a_slow_clock_that_no_mount_has_reported_expires_nothing(void **state
 
 static void format_9_still_expires_by_the_wall_clock(void **state)
 {
-    struct nsf *f = with_trash(state);
+    struct nsf *f = with_old_trash(state);
 
     f->format = 9;
     delete_new_file(f, NS_INO_ROOT);
@@ -171,7 +192,7 @@ static void a_release_begins_the_retention(void **state)
     assert_int_equal(nsf_setxattr(f, dir, TRASH_POLICY_XATTR, "hold", 0), 0);
     delete_new_file(f, dir);
     assert_int_equal(files_on(f, 20), 1);
-    apply(f, trash_op_release(removal_seq));
+    mark(f, TRASH_OP_END_HOLD, removal_seq);
     assert_int_equal(files_after(f, 26), 1);
     assert_int_equal(files_after(f, 28), 0);
 }

@@ -118,23 +118,6 @@ static void the_remedy_covers_the_accident_and_no_earlier_draft(void **state)
     assert_string_equal(l.alarm.folder, "archive");
 }
 
-static void newly_held_bytes_are_an_archives_except_during_a_mass_change(void **state)
-{
-    struct held_list l = { .count = 0 };
-    struct trash_state now = { .held_bytes = 9000, .hold_from = TRASH_FROM_POLICY };
-
-    (void)state;
-    add(&l, 2, "archive/a", (struct trash_held){ .is_policy = true });
-    add(&l, 3, "tv/a", (struct trash_held){ .is_damaged = true });
-    assert_int_equal(trash_alarm_archive_bytes(&l.alarm, &now), 6000);
-    now.hold_from = TRASH_FROM_MASS;
-    assert_int_equal(trash_alarm_archive_bytes(&l.alarm, &now), 2000);
-    now.held_bytes = 500;
-    assert_int_equal(trash_alarm_archive_bytes(&l.alarm, &now), 500);
-    now.hold_from = 0;
-    assert_int_equal(trash_alarm_archive_bytes(&l.alarm, &now), 0);
-}
-
 static void only_known_drafts_and_duplicates_are_no_last_copies(void **state)
 {
     const struct {
@@ -174,7 +157,6 @@ int main(void)
         cmocka_unit_test(content_has_settled_if_either_of_its_times_is_old),
         cmocka_unit_test(a_ring_excuses_neither_a_deletion_nor_a_late_replacement),
         cmocka_unit_test(a_rename_does_not_make_a_file_trivial),
-        cmocka_unit_test(newly_held_bytes_are_an_archives_except_during_a_mass_change),
         cmocka_unit_test(only_known_drafts_and_duplicates_are_no_last_copies),
         cmocka_unit_test(duplicates_hide_no_mass_loss),
         cmocka_unit_test(the_last_file_of_a_mass_loss_keeps_its_alarm),

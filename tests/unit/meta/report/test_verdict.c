@@ -224,6 +224,20 @@ static void a_loss_is_harmless_only_if_a_complete_search_finds_no_file(void **st
     check(x, "lost", "chunks_lost", "2 files in the trash cannot be read");
 }
 
+static void the_first_line_says_when_last_copies_are_about_to_go(void **state)
+{
+    struct fixture *x = *state;
+
+    x->f.trash_endangered_files = 2;
+    x->f.trash_endangered_bytes = 3 << 20;
+    x->f.trash_safe_for_s = INT64_C(3) * 86400;
+    check(x, "ok", "none",
+          "2 deleted files (3.0 MiB) may leave the trash for good, beginning in 3 days");
+    x->f.trash_safe_for_s = -1;
+    node_set(x, 1, "full", "");
+    check(x, "degraded", "node_full", "may leave the trash for good, from now on");
+}
+
 static void a_lack_of_space_names_the_trash_and_deletes_nothing(void **state)
 {
     struct fixture *x = *state;
@@ -434,6 +448,7 @@ int main(void)
         RULE(a_node_that_is_down_is_named_with_the_state_of_its_repair),
         RULE(a_loss_is_harmless_only_if_a_complete_search_finds_no_file),
         RULE(a_lack_of_space_names_the_trash_and_deletes_nothing),
+        RULE(the_first_line_says_when_last_copies_are_about_to_go),
         RULE(a_hold_names_its_folder_in_each_remedy),
         RULE(an_overdue_mirror_is_named_beside_any_other_cause),
         RULE(each_problem_is_listed_and_a_consequence_of_another_is_not),

@@ -134,7 +134,7 @@ static void a_duplicate_needs_a_twin_whose_loss_would_be_a_last_copy(void **stat
     fresh.file.written_s++;
     poster.is_housekeeping = true;
     assert_int_equal(twinned(r, twin).reason, RETENTION_REASON_DUPLICATE);
-    assert_verdict(twinned(r, twin), ROUTINE, NONE, false);
+    assert_verdict(twinned(r, twin), REPLACED, NONE, false);
     assert_verdict(twinned(r, declared), LAST_COPY, NONE, false);
     assert_verdict(twinned(r, recorded), LAST_COPY, NONE, false);
     assert_verdict(twinned(r, poster), LAST_COPY, NONE, false);
@@ -224,10 +224,10 @@ static void an_archive_holds_what_leaves_it_and_routine_content_silently(void **
     r.policy = RETENTION_POLICY_HOLD;
     assert_verdict(deleted(r), LAST_COPY, POLICY, true);
     assert_verdict(replaced(r, sample_arrival("a.mkv", VIDEO)), REPLACED, POLICY, true);
-    assert_verdict(twinned(r, twin), ROUTINE, POLICY, false);
+    assert_verdict(twinned(r, twin), REPLACED, POLICY, false);
     twin.policy = RETENTION_POLICY_HOLD;
     twin.file.written_s += HOUR;
-    assert_verdict(twinned(r, twin), ROUTINE, NONE, false);
+    assert_verdict(twinned(r, twin), REPLACED, NONE, false);
 }
 
 static void only_old_last_copies_count_for_a_mass_change(void **state)

@@ -31,8 +31,7 @@ static struct retention_stock stock_of(int files, uint64_t bytes, bool is_media,
 
 static bool is_mass(struct retention_stock stock, uint64_t files, uint64_t bytes)
 {
-    return retention_stock_needs_check(&stock, T0) &&
-           retention_stock_is_mass(&stock, (struct retention_tally){ files, bytes }, T0);
+    return retention_stock_is_mass(&stock, (struct retention_tally){ files, bytes }, T0);
 }
 
 static void a_hundred_videos_in_30_days_are_a_mass_change_at_any_speed(void **state)
@@ -61,25 +60,12 @@ static void half_a_folder_needs_20_files_and_a_gibibyte(void **state)
     assert_false(is_mass(stock_of(22, 300, false, 60), 0, 0));
 }
 
-static void restoring_or_releasing_ends_a_mass_change(void **state)
-{
-    const struct retention_item item = lost(T0, 1, true);
-    struct retention_stock restored = stock_of(100, 1, true, 0), released = restored;
-
-    (void)state;
-    retention_stock_remove(&restored, &item);
-    retention_stock_clear(&released);
-    assert_false(is_mass(restored, 1000, GIB));
-    assert_false(is_mass(released, 1000, GIB));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_hundred_videos_in_30_days_are_a_mass_change_at_any_speed),
         cmocka_unit_test(a_large_folder_must_lose_a_twentieth_of_its_files),
         cmocka_unit_test(half_a_folder_needs_20_files_and_a_gibibyte),
-        cmocka_unit_test(restoring_or_releasing_ends_a_mass_change),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

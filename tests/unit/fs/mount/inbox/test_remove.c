@@ -3,6 +3,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "meta/client/trash_read.h"
 #include "tests/support/names_rig.h"
+#include "meta/model/trash_op.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>

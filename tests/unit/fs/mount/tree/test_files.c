@@ -5,6 +5,7 @@
 #include "fs/mount/tree/files.h"
 #include "meta/model/trash.h"
 #include "tests/support/names_rig.h"
+#include "meta/model/trash_op.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>

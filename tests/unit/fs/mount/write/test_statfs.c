@@ -231,7 +231,7 @@ static void df_shows_what_is_stored_and_what_fits(void **state)
         disks[i] =
             (struct disk){ 7, (4900 + 25 * i) * 4096, STORE_UP }; /* one disk, seen 5 times */
     set_disks(r, disks);
-    assert_int_equal(statfs_fill(&r->fs, &st), 0);
+    assert_int_equal(statfs_fill(&r->fs, 0, &st), 0);
     assert_int_equal(st.f_bsize, 4096);
     assert_int_equal(st.f_frsize, 4096);
     assert_int_equal(st.f_namemax, 255);
@@ -239,13 +239,13 @@ static void df_shows_what_is_stored_and_what_fits(void **state)
     assert_int_equal(st.f_bfree, 3000);
     assert_int_equal(st.f_blocks, 3000);
     rig_store(r, NS_INO_ROOT, "film", r->bytes, 1000000);
-    assert_int_equal(statfs_fill(&r->fs, &st), 0);
+    assert_int_equal(statfs_fill(&r->fs, 0, &st), 0);
     assert_int_equal(st.f_bavail, 3000);
     assert_int_equal(st.f_blocks - st.f_bfree, (1000000 + 4095) / 4096); /* "used" */
     assert_true(st.f_files > st.f_ffree);
     for (unsigned i = 0; i < RIG_STORES; i++)
         disks[i].device = i;
-    assert_int_equal(statfs_fill(&r->fs, &st), 0);
+    assert_int_equal(statfs_fill(&r->fs, 0, &st), 0);
     assert_int_equal(st.f_bavail, 3 * 4900 + 2 * 25 + 25); /* 3+2, 2+2, three copies */
 }
 
@@ -262,7 +262,7 @@ static void df_counts_stores_that_take_puts(void **state)
     for (unsigned down = 0; down <= RIG_STORES; down++) {
         if (down > 0)
             disks[down - 1].state = down % 2 == 0 ? STORE_DOWN : STORE_READONLY;
-        assert_int_equal(statfs_fill(&r->fs, &st), 0);
+        assert_int_equal(statfs_fill(&r->fs, 0, &st), 0);
         assert_int_equal(st.f_bavail, want[down]);
     }
 }
