@@ -94,6 +94,9 @@ ROOMS += fs/mount/trash/keeper
 # Pure: what the trash purges, holds and reports. Only its simulation uses it so far
 ROOMS += fs/mount/trash/retention
 
+# The settings of folders, and the usage of those with a limit
+ROOMS += fs/mount/folders
+
 # The snapshots and the log of the metadata on the nodes
 ROOMS += fs/mount/metadata_log
 

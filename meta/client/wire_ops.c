@@ -434,5 +434,6 @@ int meta_wire_scan_ids(unsigned scan)
     if (scan >= META_SCANS)
         return -EINVAL;
     return scan != META_SCAN_SESSIONS && scan != META_SCAN_ORPHANS && scan != META_SCAN_MEDIA_DUE &&
-           scan != META_SCAN_WATCHED && scan != META_SCAN_FORMS && scan != META_SCAN_CONTENTS;
+           scan != META_SCAN_WATCHED && scan != META_SCAN_FORMS && scan != META_SCAN_CONTENTS &&
+           scan != META_SCAN_SETTINGS;
 }

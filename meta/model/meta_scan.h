@@ -28,8 +28,10 @@ enum meta_scan {
     META_SCAN_WATCHED,  /* inodes (u64) that were watched */
     META_SCAN_FORMS,    /* inodes (u64) for which a redundancy is set (REDUNDANCY_XATTR) */
     META_SCAN_CONTENTS, /* inodes (u64) that have content, also those without a name */
+    META_SCAN_SETTINGS, /* inodes (u64) with an attribute that begins with META_SETTING_PREFIX */
 };
-#define META_SCANS (META_SCAN_CONTENTS + 1)
+#define META_SCANS          (META_SCAN_SETTINGS + 1)
+#define META_SETTING_PREFIX "user.vstack."
 
 /* Make an item of an id list from two numbers. Items are ordered by the first one. */
 static inline struct vs_id meta_pair(uint64_t a, uint64_t b)

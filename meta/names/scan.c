@@ -44,6 +44,22 @@ static int scan_form_item(void *arg, const uint8_t *key, size_t key_len, const u
     return scan_u64_item(arg, key, 1 + 8, value, value_len);
 }
 
+/* The same for any setting. The attributes of an inode are adjacent, and it is listed once. */
+static int scan_setting_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
+                             size_t value_len)
+{
+    const struct meta_req *r = arg;
+    const size_t len = strlen(META_SETTING_PREFIX);
+
+    if (key_len < 1 + 8)
+        return -VS_ECORRUPT;
+    if (key_len < 1 + 8 + len || memcmp(key + 1 + 8, META_SETTING_PREFIX, len) != 0)
+        return 0;
+    if (r->scan_count > 0 && r->scan_u64[r->scan_count - 1] == ns_key_get_u64(key, 0))
+        return 0;
+    return scan_u64_item(arg, key, 1 + 8, value, value_len);
+}
+
 /* Read a page of a table whose keys begin with a number other than 0: sessions, mounts, inodes. */
 static int scan_numbers(struct kv *kv, struct meta_req *r, enum ns_table table, uint64_t after,
                         kv_scan_fn *item)
@@ -239,6 +255,8 @@ static int scan_list(struct kv *kv, struct meta_req *r)
         return scan_numbers(kv, r, NS_T_CONTENT, r->scan_after, scan_u64_item);
     case META_SCAN_FORMS:
         return scan_numbers(kv, r, NS_T_XATTR, r->scan_after, scan_form_item);
+    case META_SCAN_SETTINGS:
+        return scan_numbers(kv, r, NS_T_XATTR, r->scan_after, scan_setting_item);
     case META_SCAN_SESSION_MOUNTS:
     case META_SCAN_SESSION_KEEPALIVES:
         return scan_pairs(kv, r, NS_T_SESSION);

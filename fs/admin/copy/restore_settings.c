@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
+#include "fs/admin/copy/restore_folder.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/mount/report/xattrs.h"
 #include "meta/model/trash_subtree.h"
@@ -71,6 +72,7 @@ static void apply_own(const struct comparison *s, int fd, bool is_new, bool may_
         value_to_apply(s, "trash", "trash policy", is_new || (is_hold && may_hold));
     const char *scheme = value_to_apply(s, "redundancy", "redundancy", is_new);
 
+    restore_folder_settings(s->c, s->entry, fd, s->wanted, is_new);
     if (policy != NULL && !set_policy(s, policy))
         report_left_out(s, "trash policy", policy, REFUSED);
     if (scheme != NULL && fsetxattr(fd, XATTRS_REDUNDANCY, scheme, strlen(scheme), 0) < 0)

@@ -28,6 +28,8 @@
  * fs/mount/alerts/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
  *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
+ *                  {"command":"folder"}, {"command":"folders"}: see
+ * fs/mount/report/control_folder.h
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -40,6 +42,7 @@
 #include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
+#include "fs/mount/report/control_folder.h"
 #include "fs/mount/report/control_gc.h"
 #include "fs/mount/report/drill.h"
 #include "fs/mount/report/history.h"
@@ -519,6 +522,10 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         return media_worker_idle_wait(fs, CONTROL_MEDIA_WAIT_NS);
     case CONTROL_RUN_WORKERS:
         return run_workers(fs, why);
+    case CONTROL_FOLDER:
+        return control_folder(fs, c->inode, cmd, answer, why);
+    case CONTROL_FOLDERS:
+        return control_folders(fs, answer);
     }
     return -EINVAL;
 }

@@ -31,6 +31,8 @@ static const struct {
     [CONTROL_ALERT_RESULT] = { "alert-result", 0 },
     [CONTROL_REPAIR] = { "repair", INODE | PATH },
     [CONTROL_RUN_WORKERS] = { "run-workers", 0 },
+    [CONTROL_FOLDER] = { "folder", INODE },
+    [CONTROL_FOLDERS] = { "folders", 0 },
 };
 
 /* The names of docs/API.md. */

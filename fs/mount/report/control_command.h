@@ -30,6 +30,8 @@ enum control_verb {
     CONTROL_ALERT_RESULT,
     CONTROL_REPAIR,
     CONTROL_RUN_WORKERS,
+    CONTROL_FOLDER,
+    CONTROL_FOLDERS,
 };
 
 struct control_command {
@@ -38,7 +40,7 @@ struct control_command {
     /* NULL unless the command has them; `path` is absolute. The texts belong to the JSON. */
     const char *name, *id, *path;
     enum ns_node_state state; /* NODE_STATE */
-    uint64_t inode, from;     /* VERIFY, REPAIR */
+    uint64_t inode, from;     /* VERIFY, REPAIR, FOLDER */
     bool yes;                 /* GC */
 };
 

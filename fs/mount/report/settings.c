@@ -1,6 +1,7 @@
 /* settings: see the header. */
 #include "fs/mount/report/settings.h"
 #include "common/base/err.h"
+#include "fs/mount/folders/setting.h"
 #include "meta/client/trash_read.h"
 #include "meta/client/tree_walk.h"
 #include "meta/model/redundancy_rules.h"
@@ -41,9 +42,14 @@ static int add_own(struct vsfs *fs, uint64_t ino, struct vs_json *j, uint64_t *r
 
 int settings_of_inode(struct vsfs *fs, uint64_t ino, struct vs_json *ret)
 {
-    uint64_t parent;
-    const int r = add_own(fs, ino, ret, &parent);
+    uint64_t parent = 0;
+    int r = add_own(fs, ino, ret, &parent);
+    const bool is_dir = ino == NS_INO_ROOT || parent != 0;
 
+    if (r == 0 && is_dir)
+        r = folder_settings_add(fs->meta, ino, ret);
+    if (r > 0)
+        return 0;
     if (r == 0 && vs_json_get(ret, "trash") == NULL && vs_json_get(ret, "redundancy") == NULL)
         return -ENODATA;
     return r;
@@ -72,6 +78,10 @@ int settings_of_library(struct vsfs *fs, uint64_t dir, struct vs_json *ret)
     int r = trash_state_read(fs->meta, &trash);
 
     vs_json_set_u64(ret, "days", trash.days);
+    if (r == 0)
+        r = folder_settings_add(fs->meta, dir, ret);
+    if (r > 0)
+        r = 0;
     for (unsigned depth = 0; r == 0 && dir != 0 && depth < TREE_WALK_DEPTH_MAX; depth++) {
         uint64_t parent = 0;
 

@@ -7,10 +7,11 @@
 #include "common/base/json.h"
 #include "fs/mount/inode/vsfs.h"
 
-/* Set "trash" and "redundancy", as far as they are set on this file or directory itself. -ENODATA:
- * neither is. */
+/* Set "trash", "redundancy" and the settings of fs/mount/folders/setting.h, as far as they are set
+ * on this file or directory itself. -ENODATA: none is. */
 int settings_of_inode(struct vsfs *fs, uint64_t ino, struct vs_json *ret);
-/* The same with what a directory inherits, and the library's "days", "rules" and "prices". */
+/* The same with the policy and scheme that a directory inherits, and the library's "days", "rules"
+ * and "prices". */
 int settings_of_library(struct vsfs *fs, uint64_t dir, struct vs_json *ret);
 
 #endif

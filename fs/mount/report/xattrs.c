@@ -2,6 +2,7 @@
 #include "fs/mount/report/xattrs.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/mount/folders/setting.h"
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/mirrors.h"
@@ -219,6 +220,17 @@ static int xattr_settings(struct vsfs *fs, uint64_t ino,
     return text != NULL ? xattr_text(ret, text) : -ENOMEM;
 }
 
+static int xattr_folder_setting(struct vsfs *fs, uint64_t ino, enum folder_key key,
+                                struct vs_buf *ret)
+{
+    char value[FOLDER_VALUE_BYTES];
+    const int r = folder_setting_read(fs->meta, ino, key, value);
+
+    if (r == -ENOENT) /* A file that is not committed yet */
+        return -ENODATA;
+    return r < 0 ? r : xattr_text(ret, value);
+}
+
 static const struct {
     const char *name; /* without XATTRS_PREFIX */
     unsigned want;
@@ -245,7 +257,10 @@ static const struct {
 int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *ret)
 {
     const char *rest = name + strlen(XATTRS_PREFIX);
+    const int folder_key = folder_key_parse(rest);
 
+    if (folder_key >= 0)
+        return xattr_folder_setting(fs, ino, (enum folder_key)folder_key, ret);
     if (strcmp(name, XATTRS_REDUNDANCY) == 0)
         return xattr_redundancy(fs, ino, ret);
     if (strcmp(rest, "open_elsewhere") == 0)

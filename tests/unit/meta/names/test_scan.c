@@ -171,6 +171,20 @@ static void inodes_with_a_form_are_listed_and_those_with_other_attributes_not(vo
     assert_int_equal(nsf_scan_u64(f, META_SCAN_WATCHED, n, 8), 0);
 }
 
+static void an_inode_with_settings_is_listed_once(void **state)
+{
+    struct nsf *f = *state;
+    const uint64_t plain = (uint64_t)nsf_file(f, ROOT, "a", "1"),
+                   set = (uint64_t)nsf_file(f, ROOT, "b", "1");
+    uint64_t n[8];
+
+    assert_int_equal(nsf_setxattr(f, plain, "user.vstackfs.own", "x", 0), 0);
+    assert_int_equal(nsf_setxattr(f, set, "user.vstack.limit", "1", 0), 0);
+    assert_int_equal(nsf_setxattr(f, set, "user.vstack.mirror", "no", 0), 0);
+    assert_int_equal(nsf_scan_u64(f, META_SCAN_SETTINGS, n, 8), 1);
+    assert_int_equal(n[0], set);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -179,6 +193,7 @@ int main(void)
         NSF_TEST(a_page_of_ids_has_a_limit),
         NSF_TEST(whole_segments_come_in_pages),
         NSF_TEST(inodes_with_a_form_are_listed_and_those_with_other_attributes_not),
+        NSF_TEST(an_inode_with_settings_is_listed_once),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
