@@ -24,7 +24,7 @@
 #define FILE_NAME          "web-users"
 #define FILE_BYTES_MAX     (1u << 20)
 #define SIBLING_BYTES_MAX  (4u << 20)
-#define LINE_BYTES         512
+#define LINE_BYTES         640 /* of all lines of one user */
 #define WORDS              9
 #define PASSWORD_BYTES_MIN 8
 #define PASSWORD_BYTES_MAX 1024
@@ -167,6 +167,14 @@ static int line_take(struct users *u, char *line, bool *has_key)
         snprintf(known->unix_user, sizeof(known->unix_user), "%s", words[2]);
         return 0;
     }
+    if (count == 2 && strcmp(words[0], "person") == 0) {
+        struct user *known = users_find(u, words[1]);
+
+        if (known == NULL || known->role == USER_ADMINISTER)
+            return -EINVAL;
+        known->is_person = true;
+        return 0;
+    }
     if (count != WORDS || strcmp(words[0], "user") != 0 || !user_from_words(words, &user) ||
         users_find(u, user.name) != NULL)
         return -EINVAL;
@@ -215,6 +223,8 @@ static char *print(const struct users *u)
         if (user->unix_user[0] != '\0')
             at +=
                 (size_t)snprintf(text + at, size - at, "unix %s %s\n", user->name, user->unix_user);
+        if (user->is_person)
+            at += (size_t)snprintf(text + at, size - at, "person %s\n", user->name);
     }
     return text;
 }
@@ -360,6 +370,7 @@ int users_set(struct users *u, const char *name, enum user_role role, const char
     user.role = role != 0 ? role : known != NULL ? known->role : USER_WATCH;
     if (known != NULL)
         memcpy(user.unix_user, known->unix_user, sizeof(user.unix_user));
+    user.is_person = known != NULL && known->is_person;
     vs_rand_system(user.salt, sizeof(user.salt));
     if (known != NULL)
         memcpy(user.salt, known->salt, USER_ID_BYTES);
@@ -377,12 +388,19 @@ static int no_user(const char *name, char why[VS_WHY_BYTES])
                       name);
 }
 
+static int refuse_person(const char *name, char why[VS_WHY_BYTES])
+{
+    return vs_explain(-EPERM, why, "%.64s has grants in place of a role; see vstackfs user", name);
+}
+
 int users_set_role(struct users *u, const char *name, enum user_role role, char why[VS_WHY_BYTES])
 {
     struct user *user = users_find(u, name);
 
     if (user == NULL)
         return no_user(name, why);
+    if (user->is_person)
+        return refuse_person(name, why);
     user->role = role;
     return 0;
 }
@@ -395,6 +413,8 @@ int users_set_unix_user(struct users *u, const char *name, const char *unix_user
 
     if (user == NULL)
         return no_user(name, why);
+    if (user->is_person)
+        return refuse_person(name, why);
     if (unix_user[0] != '\0' &&
         (!name_is_valid(unix_user) || unix_user_find(unix_user, 0, &found) < 0))
         return vs_explain(-EINVAL, why, "there is no Unix user '%.64s' on this machine", unix_user);
@@ -413,6 +433,8 @@ struct vs_json *user_json(const struct user *user)
     vs_json_set_text(j, "role", user_role_word(user->role));
     if (user->unix_user[0] != '\0')
         vs_json_set_text(j, "unix_user", user->unix_user);
+    if (user->is_person)
+        vs_json_set_bool(j, "person", true);
     return j;
 }
 

@@ -3,6 +3,7 @@
  *   links KEY
  *   user NAME ROLE scrypt LOG_N R P SALT HASH
  *   unix NAME UNIX_USER        optional, after the line of that user
+ *   person NAME                optional, after that: the user sees only their grants
  *
  * KEY, SALT and HASH are hex digits. The file has the mode 0600, or it is refused.
  *
@@ -33,6 +34,7 @@ struct user {
     char name[USER_NAME_BYTES];
     char unix_user[USER_NAME_BYTES]; /* whose file permissions apply; "": see caller_of_user() */
     enum user_role role;
+    bool is_person; /* of `vstackfs user`: the name is that of the Unix user, and grants apply */
     struct secret_cost cost;
     uint8_t salt[SECRET_SALT_BYTES], hash[SECRET_BYTES];
 };
@@ -83,7 +85,7 @@ struct user *users_find(const struct users *u, const char *name);
  * unless `role` says more. */
 int users_set(struct users *u, const char *name, enum user_role role, const char *password,
               char why[VS_WHY_BYTES]);
-/* Give a user another role. Sessions go on with it. */
+/* Give a user another role. Sessions go on with it. This and the next refuse a person. */
 int users_set_role(struct users *u, const char *name, enum user_role role, char why[VS_WHY_BYTES]);
 /* Tie a user to an existing Unix user; "" unties. */
 int users_set_unix_user(struct users *u, const char *name, const char *unix_user,
