@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/decimal.h"
 #include "common/base/err.h"
+#include "fs/mount/folders/granted.h"
 #include "fs/mount/inode/inode_table.h"
 #include "meta/client/tree_walk.h"
 #include <stdio.h>
@@ -47,6 +48,8 @@ const struct folder_setting folder_settings[FOLDER_KEYS] = {
     [FOLDER_LIMIT] = { "limit", "none", "a size such as 500G or 8T, or none", limit_is_valid },
     [FOLDER_MIRROR] = { "mirror", "yes", "yes or no", mirror_is_valid },
     [FOLDER_DISKS] = { "disks", "all", "all or home", disks_is_valid },
+    [FOLDER_GRANTS] = { GRANTS_SETTING, GRANTS_NONE, "a list of grants, or none",
+                        grants_are_valid },
 };
 
 int folder_key_parse(const char *name)
@@ -133,6 +136,8 @@ int folder_setting_write(struct vsfs *fs, uint64_t dir, enum folder_key key, con
         e.value_len = strlen(value);
     }
     r = vsfs_change(fs, &e, NULL);
+    if (key == FOLDER_GRANTS)
+        granted_note_change();
     return r == -ENODATA ? 0 : r;
 }
 

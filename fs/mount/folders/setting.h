@@ -18,7 +18,7 @@
 
 struct vsfs;
 
-enum folder_key { FOLDER_LIMIT, FOLDER_MIRROR, FOLDER_DISKS, FOLDER_KEYS };
+enum folder_key { FOLDER_LIMIT, FOLDER_MIRROR, FOLDER_DISKS, FOLDER_GRANTS, FOLDER_KEYS };
 
 struct folder_setting {
     const char *name;

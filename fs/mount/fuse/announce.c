@@ -9,6 +9,8 @@
 #include "fs/mount/inode/announce.h"
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
+#include "fs/mount/fuse/view.h"
+#include "fs/mount/fuse/wire.h"
 #include <fcntl.h>
 #include <stdatomic.h>
 #include <string.h>
@@ -115,7 +117,8 @@ void fuse_announce_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mo
         start_found(req, parent, name, S_IFDIR, ANNOUNCE_DIR, NULL);
         return;
     }
-    announce_dir_made(fuse_fs(req)->announce, parent, name, strlen(name));
+    if (fuse_view_node(fuse_wire_unique()) == 0)
+        announce_dir_made(fuse_fs(req)->announce, parent, name, strlen(name));
     fuse_call_mkdir(req, parent, name, mode);
 }
 

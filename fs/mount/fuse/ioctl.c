@@ -2,6 +2,7 @@
  * caller. */
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/handles.h"
+#include "fs/mount/fuse/view.h"
 #include "fs/mount/report/control.h"
 #include "fs/mount/tree/files.h"
 #include <errno.h>
@@ -13,6 +14,7 @@ static int work_trash(struct fuse_call *c)
 {
     gid_t groups[GROUPS_MAX];
     const int count = fuse_req_getgroups(c->req, GROUPS_MAX, groups);
+    const bool is_person = fuse_view_is_trash(c->ino);
     const struct trash_caller who = {
         .uid = c->who.uid,
         .gid = c->who.gid,
@@ -20,7 +22,8 @@ static int work_trash(struct fuse_call *c)
         .group_count = count < 0            ? 0
                        : count < GROUPS_MAX ? (size_t)count
                                             : GROUPS_MAX,
-        .is_admin = c->who.uid == 0 || c->who.uid == getuid(),
+        .is_admin = !is_person && (c->who.uid == 0 || c->who.uid == getuid()),
+        .is_person = is_person,
     };
 
     return control_trash(c->fs, fuse_snapshots()->index, c->file->control, &who,

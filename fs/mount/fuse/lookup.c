@@ -9,6 +9,7 @@
 #include "common/base/err.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/report_reader.h"
+#include "fs/mount/fuse/view_node.h"
 #include "fs/mount/inbox/found.h"
 #include "fs/mount/inode/dir_view.h"
 #include "fs/mount/inode/provisional.h"
@@ -405,14 +406,14 @@ void fuse_call_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 
 void fuse_call_forget(fuse_req_t req, fuse_ino_t ino, uint64_t nlookup)
 {
-    inode_forget(fuse_fs(req)->inodes, ino, nlookup);
+    inode_forget(fuse_fs(req)->inodes, view_node_counted(ino), nlookup);
     fuse_reply_none(req);
 }
 
 void fuse_call_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_data *forgets)
 {
     for (size_t n = 0; n < count; n++)
-        inode_forget(fuse_fs(req)->inodes, forgets[n].ino, forgets[n].nlookup);
+        inode_forget(fuse_fs(req)->inodes, view_node_counted(forgets[n].ino), forgets[n].nlookup);
     fuse_reply_none(req);
 }
 

@@ -17,6 +17,7 @@
 #include "fs/mount/fuse/lock.h"
 #include "fs/mount/fuse/loop.h"
 #include "fs/mount/fuse/takeover.h"
+#include "fs/mount/fuse/view.h"
 #include "fs/mount/fuse/wire.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/announce.h"
@@ -73,10 +74,10 @@ static void ops_init(void *userdata, struct fuse_conn_info *conn)
 
 static const struct fuse_lowlevel_ops ops_table = {
     .init = ops_init,
-    .lookup = fuse_announce_lookup,
+    .lookup = fuse_view_lookup,
     .forget = fuse_call_forget,
     .forget_multi = fuse_call_forget_multi,
-    .getattr = fuse_call_getattr,
+    .getattr = fuse_view_getattr,
     .setattr = fuse_announce_setattr,
     .readlink = fuse_call_readlink,
     .mknod = fuse_call_mknod,
@@ -100,13 +101,13 @@ static const struct fuse_lowlevel_ops ops_table = {
     .lseek = fuse_call_lseek,
     .ioctl = fuse_call_ioctl,
     .opendir = fuse_call_opendir,
-    .readdir = fuse_call_readdir,
-    .readdirplus = fuse_call_readdirplus,
+    .readdir = fuse_view_readdir,
+    .readdirplus = fuse_view_readdirplus,
     .releasedir = fuse_call_releasedir,
     .fsyncdir = fuse_call_fsyncdir,
     .statfs = fuse_call_statfs,
     .setxattr = fuse_call_setxattr,
-    .getxattr = fuse_call_getxattr,
+    .getxattr = fuse_view_getxattr,
     .listxattr = fuse_call_listxattr,
     .removexattr = fuse_call_removexattr,
 };
@@ -266,6 +267,7 @@ static int ops_begin(struct vsfs *fs, const char *opts)
         r = fuse_pools_start();
     if (r == 0)
         r = fuse_snapshots_start(fs, FUSE_INDEX_FIRST_NS, FUSE_INDEX_PAUSE_NS);
+    fuse_views_start(fs);
     if (r == 0)
         r = fuse_inflight_start(fs);
     if (r == 0)

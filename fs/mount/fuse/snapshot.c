@@ -2,6 +2,7 @@
  */
 #include "fs/mount/fuse/snapshot.h"
 #include "common/os/worker.h"
+#include "fs/mount/fuse/view.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/xattrs.h"
 #include <string.h>
@@ -56,15 +57,19 @@ struct reader {
 /* Return the snapshots as the caller may see them. The result points into `r`. */
 static const struct snapshot_env *env_of(const struct fuse_call *c, struct reader *r)
 {
+    const uint64_t folder = fuse_view_past_folder(c->unique);
+    const bool is_admin = c->who.uid == 0 || c->who.uid == getuid();
     int count;
 
-    if (c->who.uid == 0 || c->who.uid == getuid())
+    if (is_admin && folder == 0)
         return &snapshots;
     count = fuse_req_getgroups(c->req, GROUPS_MAX, r->groups);
     r->user = (struct acl_user){ .uid = c->who.uid, .gid = c->who.gid, .groups = r->groups };
     if (count > 0)
         r->user.group_count = count < GROUPS_MAX ? (size_t)count : GROUPS_MAX;
+    r->user.is_admin = is_admin;
     r->env = snapshots;
+    r->env.folder = folder;
     r->env.reader = &r->user;
     return &r->env;
 }

@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/fuse/inflight.h"
 #include "fs/mount/fuse/reply.h"
+#include "fs/mount/fuse/view.h"
 #include "fs/mount/inode/handover.h"
 #include <errno.h>
 #include <linux/fuse.h>
@@ -97,9 +98,14 @@ static void wire_look(const uint8_t *request, size_t len)
 void fuse_wire_process(struct fuse_session *se, void *request, size_t len)
 {
     const struct fuse_buf buf = { .mem = request, .size = len };
+    int r;
 
     wire_look(request, len);
-    fuse_session_process_buf(se, &buf);
+    r = fuse_view_translate(request, len);
+    if (r == 0)
+        fuse_session_process_buf(se, &buf);
+    else if (fuse_inflight_finish(wire_unique))
+        fuse_wire_reply(se, wire_unique, r, NULL, 0);
 }
 
 static ssize_t wire_read(int fd, void *buf, size_t len, void *userdata)
@@ -139,6 +145,7 @@ static ssize_t wire_writev(int fd, struct iovec *iov, int count, void *userdata)
     memcpy(&h, iov[0].iov_base, sizeof(h)); /* Notifications have the number 0. */
     if (wire_is_replaying)
         return h.len;
+    fuse_view_translate_reply(h.unique, h.error, count > 1 ? &iov[1] : NULL);
     if (h.unique != 0 && !fuse_inflight_finish(h.unique)) {
         errno = ENOENT; /* as from the kernel, for a request that it does not know any more */
         return -1;

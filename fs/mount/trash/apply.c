@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/waiter.h"
+#include "fs/mount/folders/granted.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/cache_guard.h"
 #include "fs/mount/inode/dir_view.h"
@@ -155,6 +156,9 @@ static void change_prepare(struct plan *p, struct change *c, struct action *a)
         a->status = version_prepare(p, a, &c->version);
     if (a->status == 0 && a->kind == ACTION_EXTRACT)
         a->status = version_restrict(p, a->record);
+    /* Nobody could revoke them while it was deleted, and their people may be others by now. */
+    if (a->status == 0 && a->kind == ACTION_LINK && S_ISDIR(a->record->mode))
+        a->status = plan_check(p, granted_revoke_all(p->fs, a->ino));
     c->entry = action_entry(a, &c->version);
     /* The rules refuse these two operations unless the trash keeps what they take away. */
     if (a->kind == ACTION_REVERT || (a->kind == ACTION_UNLINK && p->q->verb != TRASH_DISCARD))

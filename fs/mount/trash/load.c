@@ -245,7 +245,8 @@ int plan_load(struct plan *p)
     p->oldest_snapshot_seq = window.complete_from;
     if (r == 0 && p->q->verb == TRASH_UNDO)
         r = cut_find(p);
-    if (r == 0 && window.has_all)
+    /* The index selects by recorded paths, and a granted folder may have had any. */
+    if (r == 0 && window.has_all && p->grant == NULL)
         r = select_records(&s);
     if (r < 0)
         return r;

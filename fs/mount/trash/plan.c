@@ -52,6 +52,8 @@ int plan_open(struct plan *p)
     }
     if (r == 0)
         plan_mark_removed(p);
+    if (r == 0 && p->grant != NULL)
+        plan_confine(p);
     return r < 0 ? r : p->list.error;
 }
 
@@ -280,7 +282,10 @@ static struct plan_dir *dir_load(struct plan *p, uint64_t ino, unsigned depth)
     if (d->status < 0)
         return d;
     parent = d->attr.nlink == 0 && d->removed != NULL ? d->removed->place.dir : d->attr.parent;
-    d->is_reachable = ino == NS_INO_ROOT || dir_allows(p, dir_load(p, parent, depth + 1), X_OK);
+    if (ino == (p->grant != NULL ? p->grant->folder : NS_INO_ROOT))
+        d->is_reachable = true;
+    else if (ino != NS_INO_ROOT)
+        d->is_reachable = dir_allows(p, dir_load(p, parent, depth + 1), X_OK);
     return d;
 }
 
@@ -315,7 +320,7 @@ bool plan_may_see(struct plan *p, const struct trash_record *t)
 {
     if (p->who->is_admin)
         return true;
-    return plan_may_list(p, t->place.dir) && is_path_open(p, &t->place) &&
+    return plan_may_list(p, t->place.dir) && (p->grant != NULL || is_path_open(p, &t->place)) &&
            plan_check(p, reach_follow(p->index, t->ino, t->seq, check_listable, p)) == 0;
 }
 

@@ -22,13 +22,22 @@ struct plan_dir {
     struct ns_time mtime;
 };
 
+/* The granted folder to which a person's command is confined. */
+struct plan_grant {
+    uint64_t folder;
+    const char *path; /* in the library; "" for its top */
+    const char *name; /* by which the person knows it */
+};
+
 struct plan {
     struct vsfs *fs;
     struct trash_index *index;
     const struct trash_caller *who;
     const struct trash_request *q;
     size_t path_len;
-    bool undoes_damage; /* The verb was TRASH_UNDO_DAMAGE. */
+    const struct plan_grant *grant; /* or NULL */
+    bool *was_elsewhere; /* with a grant: for each record, whether its path was another one then */
+    bool undoes_damage;  /* The verb was TRASH_UNDO_DAMAGE. */
     struct trash_state state;
     uint64_t oldest_snapshot_seq; /* the snapshots of earlier records have expired */
     struct trash_record *records; /* those that the command needs, ascending by seq */
@@ -91,6 +100,29 @@ bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
 /* Fill in `state`, `cut` and `records`. If a record of an inode is loaded, all of them are, except
  * for TRASH_RELEASE, which gets the held ones, and TRASH_LIST, which does not get the creation. */
 int plan_load(struct plan *p);
+
+/* ---- fs/mount/trash/confine.c ---- */
+
+/* Give the places in the granted folder their present paths, and erase all others. */
+void plan_confine(struct plan *p);
+
+/* ---- fs/mount/trash/path_json.c ---- */
+
+/* JSON cannot hold bytes that are not UTF-8, so a "path" that is not ASCII also gets "path_hex". */
+void plan_path_json(const struct plan *p, struct vs_json *j, const char *key,
+                    const struct trash_place *at);
+
+/* ---- fs/mount/trash/person.c ---- */
+
+/* trash_run() for a person: LIST, RESTORE, and reading the retention and a policy. */
+int trash_run_for_person(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
+                         const struct trash_request *q, struct vs_json *response,
+                         char why[VS_WHY_BYTES]);
+
+/* ---- fs/mount/trash/trash.c ---- */
+
+/* Run such a command, whose path is one of the library. A listing is appended to `entries`. */
+int trash_run_confined(struct plan *p, struct vs_json *entries, struct vs_json *response);
 
 /* ---- fs/mount/trash/removed.c ---- */
 

@@ -1,7 +1,6 @@
 /* trash: runs a command, and reports its results as JSON. */
 #include "fs/mount/trash/trash.h"
 #include "common/base/err.h"
-#include "common/base/hex.h"
 #include "common/base/log.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_keeper.h"
@@ -37,26 +36,6 @@ struct vs_json *trash_state_json(const struct trash_state *s, uint64_t small_byt
 
 /* ---- listing ---- */
 
-/* JSON cannot hold bytes that are not UTF-8, so a "path" that is not ASCII also gets "path_hex". */
-static void path_json(struct vs_json *j, const char *key, const struct trash_place *at)
-{
-    const uint8_t *text = (const uint8_t *)(at->path_len > 0 ? at->path : at->name);
-    size_t len = at->path_len > 0 ? at->path_len : at->name_len, ascii = 0;
-    char hex[2 * TRASH_PATH_BYTES_MAX + 1];
-
-    if (len == 0) {
-        vs_json_set_text(j, key, "(unknown name)");
-        return;
-    }
-    vs_json_set_bytes(j, key, text, len);
-    while (ascii < len && text[ascii] < 0x80)
-        ascii++;
-    if (ascii < len && len <= TRASH_PATH_BYTES_MAX && strcmp(key, "path") == 0) {
-        vs_hex(text, len, hex);
-        vs_json_set_text(j, "path_hex", hex);
-    }
-}
-
 static bool is_shown(struct plan *p, const struct trash_record *t)
 {
     const bool is_link = t->kind == TRASH_REMOVED && !S_ISDIR(t->mode) &&
@@ -68,21 +47,20 @@ static bool is_shown(struct plan *p, const struct trash_record *t)
            (!is_link || plan_getattr(p, t->ino, &attr) == 0);
 }
 
-static void run_list(struct plan *p, struct vs_json *response)
+static void run_list(struct plan *p, struct vs_json *list)
 {
-    struct vs_json *list = vs_json_array();
-
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
         const uint8_t hold = trash_hold_of(&p->state, t);
         /* A held record outlives its snapshot. */
-        const bool has_snapshot = t->seq >= p->oldest_snapshot_seq;
+        const bool has_snapshot = t->seq >= p->oldest_snapshot_seq &&
+                                  (p->grant == NULL || !p->was_elsewhere[t - p->records]);
         char snapshot[sizeof(SNAPSHOT_SEQ_PREFIX) + 20];
         struct vs_json *j;
 
         if (!is_shown(p, t))
             continue;
         j = vs_json_object();
-        path_json(j, "path", &t->place);
+        plan_path_json(p, j, "path", &t->place);
         vs_json_set_u64(j, "id", t->seq);
         vs_json_set_text(j, "type", S_ISDIR(t->mode) ? "directory" : "file");
         vs_json_set_text(j, "change", t->kind == TRASH_REMOVED ? "deleted" : "overwritten");
@@ -104,7 +82,6 @@ static void run_list(struct plan *p, struct vs_json *response)
         }
         vs_json_add(list, j);
     }
-    vs_json_set(response, "entries", list);
 }
 
 /* ---- restoring ---- */
@@ -179,11 +156,11 @@ static void actions_json(const struct plan *p, struct vs_json *response)
         if (a->ino == NS_INO_ROOT)
             vs_json_set_text(j, "path", ".");
         else
-            path_json(j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
+            plan_path_json(p, j, "path", a->kind == ACTION_UNLINK ? &a->from : &a->to);
         if (a->kind == ACTION_MOVE && !a->is_copy)
-            path_json(j, "from", &a->from);
+            plan_path_json(p, j, "from", &a->from);
         if (p->q->verb == TRASH_RESTORE && has_new_path(p, a))
-            path_json(j, "was", &a->record->place);
+            plan_path_json(p, j, "was", &a->record->place);
         if (a->status < 0)
             vs_json_set_text(j, "error", action_error(a));
         if (a->is_numbered || a->status == -EEXIST)
@@ -473,7 +450,7 @@ static int run_policy(struct plan *p, struct vs_json *response, char *why)
         return r;
     vs_json_set_text(response, "policy",
                      trash_policy_text(r > 0 ? (enum trash_policy)r : TRASH_POLICY_AUTO));
-    if (r > 0)
+    if (r > 0 && p->grant == NULL)
         vs_json_set_bytes(response, "policy_set_on", (const uint8_t *)at.path, at.path_len);
     return 0;
 }
@@ -519,9 +496,13 @@ static int request_check(const struct plan *p, char *why)
 
 static int run_verb(struct plan *p, struct vs_json *response, char *why)
 {
+    struct vs_json *list;
+
     switch (p->q->verb) {
     case TRASH_LIST:
-        run_list(p, response);
+        list = vs_json_array();
+        run_list(p, list);
+        vs_json_set(response, "entries", list);
         return 0;
     case TRASH_RESTORE:
         return run_restore(p, response, why);
@@ -544,6 +525,20 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
     }
 }
 
+int trash_run_confined(struct plan *p, struct vs_json *entries, struct vs_json *response)
+{
+    char why[VS_WHY_BYTES]; /* It would have paths of the library. */
+    int r = request_check(p, why);
+
+    if (r == 0 && p->q->verb != TRASH_POLICY)
+        r = plan_open(p);
+    if (r == 0 && p->q->verb == TRASH_LIST)
+        run_list(p, entries);
+    else if (r == 0)
+        r = run_verb(p, response, why);
+    return r < 0 ? r : p->list.error;
+}
+
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES])
 {
@@ -556,6 +551,8 @@ int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_cal
     int r;
 
     why[0] = '\0';
+    if (who->is_person)
+        return trash_run_for_person(fs, index, who, q, response, why);
     if (undoes_damage) {
         undo = *q;
         undo.verb = TRASH_UNDO;

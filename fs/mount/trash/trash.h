@@ -19,7 +19,8 @@ struct trash_caller {
     uint32_t uid, gid;
     const uint32_t *groups; /* supplementary */
     size_t group_count;
-    bool is_admin; /* root or the owner of the mount */
+    bool is_admin;  /* root or the owner of the mount */
+    bool is_person; /* Paths are those of `.vstack/people`, and only the grants of `uid` count. */
 };
 
 /* Run a command, and add its results to `response` (TRASH_RULES.md). After an error `why` is

@@ -112,8 +112,10 @@ static int check_listable(void *arg, uint64_t dir)
         if (dir == w->reached_dir)
             return 0;
         r = check_live(w->s, dir, access, &attr);
-        if (r < 0 || dir == NS_INO_ROOT)
+        if (r < 0 || dir == w->s->folder)
             return r;
+        if (dir == NS_INO_ROOT)
+            return w->s->folder == 0 ? 0 : -EACCES;
         r = find_parent(w->s, &attr, &dir);
         if (r < 0)
             return r;

@@ -25,6 +25,7 @@ struct snapshot_env {
     struct vsfs *fs;
     struct trash_index *index;
     const struct acl_user *reader; /* NULL: an administrator */
+    uint64_t folder; /* of the view that `reader` looks through, which ends their reach; or 0 */
 };
 
 /* A file or directory as it was. */
