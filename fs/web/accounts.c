@@ -7,7 +7,8 @@
  *   POST /api/links?revoke=ID   revokes one
  *
  * An administrator who is tied to a Unix user sees only their own links, and cannot manage users:
- * a new user could have more permissions. Failure modes: 403; 400 with the reason. */
+ * a new user could have more permissions. So does a person. Failure modes: 403; 400 with the
+ * reason. */
 #include "common/base/cleanup.h"
 #include "fs/web/people_impl.h"
 #include "fs/web/web.h"
@@ -35,6 +36,8 @@ static int change_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
         return vs_explain(-EINVAL, why, "give a name, and the role watch, upload or administer");
     if (strcmp(name, c->own_name) == 0)
         return vs_explain(-EPERM, why, "only another administrator can change your account");
+    if (users_find(u, name) != NULL && users_find(u, name)->is_person)
+        return vs_explain(-EPERM, why, "%.64s is a person; use /api/people or vstackfs user", name);
     if (removes)
         return users_remove(u, name, why);
     if (password != NULL)
@@ -45,11 +48,11 @@ static int change_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
 }
 
 /* False: the request was answered. */
-static bool find_administrator(struct web *w, struct http_req *q, struct person *ret)
+static bool find_account(struct web *w, struct http_req *q, struct person *ret)
 {
     (void)caller_assume(&caller_server);
     people_find(q, ret);
-    if (w->people == NULL || ret->role != USER_ADMINISTER) {
+    if (w->people == NULL || (ret->role != USER_ADMINISTER && ret->caller.kind != CALLER_PERSON)) {
         http_reply_error(q, 403, "disabled", "Users and share links need sign-in.");
         return false;
     }
@@ -75,7 +78,7 @@ static void users_answer(struct web *w, struct http_req *q)
     bool removes = false;
     int r = 0;
 
-    if (!find_administrator(w, q, &who))
+    if (!find_account(w, q, &who))
         return;
     if (who.caller.kind != CALLER_SERVER) {
         http_reply_error(q, 403, "denied",
@@ -111,7 +114,7 @@ static void links_answer(struct web *w, struct http_req *q)
     struct person who;
     int r = 0;
 
-    if (!find_administrator(w, q, &who))
+    if (!find_account(w, q, &who))
         return;
     user = who.caller.kind != CALLER_SERVER ? who.name : NULL;
     if (http_req_method(q) == HTTP_POST)

@@ -8,6 +8,8 @@
  *   GET /api/settings           the mirror and the alerts
  *   POST /api/mirror?action=    disk, hour or run
  *   POST /api/alerts?action=    address or test
+ *   GET, POST /api/people       the people and their grants; a change is the JSON body
+ *   GET /api/inode?path=        the number by which such a change names a folder
  *
  * Failure modes: 409 with the helper's message, or if a drill is running; 403 if the caller is
  * neither root nor the owner of the mount. */
@@ -22,6 +24,7 @@
 #define DRILL_SECONDS_MIN 3
 #define DRILL_SECONDS_MAX 600
 #define ADDRESS_BYTES_MAX 4096
+#define PERSON_BYTES_MAX  65536
 #define LAST_HOUR         23
 
 /* Actions have the helper's rights, so they are for those who may use the control file. False: the
@@ -295,6 +298,44 @@ static void alerts_answer(struct web *w, struct http_req *q)
     vs_json_free(j);
 }
 
+/* ---- people ---- */
+
+static void people_answer(struct web *w, struct http_req *q)
+{
+    static const char list[] = "{\"action\":\"list\"}";
+    const bool changes = http_req_method(q) == HTTP_POST;
+    size_t len = strlen(list);
+    const char *payload = changes ? http_req_body(q, &len) : list;
+
+    if (!may_act(w, q) || (changes && !people_confirm(q)))
+        return;
+    call_and_reply(
+        q, &(struct helper_request){ .verb = HELPER_PEOPLE, .payload_bytes = (uint32_t)len },
+        payload);
+}
+
+static void inode_answer(struct web *w, struct http_req *q)
+{
+    VS_AUTO_FD int fd = -1;
+    char path[WEB_PATH_BYTES];
+    struct vs_json *j;
+    struct stat st;
+
+    if (!web_get_path(q, path))
+        return;
+    fd = web_open(w, path, O_PATH | O_DIRECTORY);
+    if (fd < 0 || fstat(fd, &st) < 0) {
+        web_reply_error(q, fd < 0 ? fd : -errno, path);
+        return;
+    }
+    j = vs_json_object();
+    vs_json_set_u64(j, "inode", st.st_ino);
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, j);
+}
+
+WEB_RUN(people)
+WEB_RUN(inode)
 WEB_RUN(drill)
 WEB_RUN(check)
 WEB_RUN(disks)
@@ -316,5 +357,8 @@ const struct http_route web_action_routes[] = {
     { MANAGED("/api/settings", HTTP_GET, settings) },
     { MANAGED("/api/mirror", HTTP_POST, mirror) },
     { MANAGED("/api/alerts", HTTP_POST, alerts), .body_bytes_max = ADDRESS_BYTES_MAX },
+    { MANAGED("/api/people", HTTP_GET, people) },
+    { MANAGED("/api/people", HTTP_POST, people), .body_bytes_max = PERSON_BYTES_MAX },
+    { MANAGED("/api/inode", HTTP_GET, inode) },
 };
 const unsigned web_action_routes_count = sizeof(web_action_routes) / sizeof(web_action_routes[0]);

@@ -183,10 +183,7 @@ const struct http_route web_admin_routes[] = {
       .methods = HTTP_POST,
       .begin = people_who_manage,
       .run = empty_run },
-    { .path = "/api/trash", .methods = HTTP_GET, .begin = people_who_manage, .run = trash_run },
-    { .path = "/api/restore",
-      .methods = HTTP_POST,
-      .begin = people_who_manage,
-      .run = restore_run },
+    { .path = "/api/trash", .methods = HTTP_GET, .begin = people_who_edit, .run = trash_run },
+    { .path = "/api/restore", .methods = HTTP_POST, .begin = people_who_edit, .run = restore_run },
 };
 const unsigned web_admin_routes_count = sizeof(web_admin_routes) / sizeof(web_admin_routes[0]);

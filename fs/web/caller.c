@@ -98,6 +98,12 @@ struct caller caller_of_user(const struct user *user)
 {
     const bool is_privileged = user->unix_user[0] == '\0' || strcmp(user->unix_user, "root") == 0;
 
+    if (user->is_person) {
+        struct caller person = caller_of_name(user->name);
+
+        person.kind = CALLER_PERSON;
+        return person;
+    }
     if (is_privileged && user->role != USER_ADMINISTER)
         return (struct caller){ .kind = CALLER_GUEST };
     return caller_of_name(user->unix_user);
@@ -137,7 +143,12 @@ static int look_up(const struct caller *c, gid_t groups[GROUPS_MAX], struct acl_
     }
     memcpy(groups, user.groups, sizeof(user.groups));
     *ret = (struct acl_user){ user.uid, user.gid, groups, (size_t)user.group_count, false };
-    return 0;
+    if (c->kind != CALLER_PERSON)
+        return 0;
+    if (c->library_gid != 0) /* as Samba's `force group` does */
+        ret->gid = c->library_gid;
+    /* Only the kernel's checks confine a person, and they do not apply to root. */
+    return geteuid() == 0 && user.uid != 0 ? 0 : -EACCES;
 }
 
 bool caller_can_write(const struct caller *c)
@@ -185,6 +196,11 @@ int caller_assume(const struct caller *c)
 const struct caller *caller_current(void)
 {
     return &current.caller;
+}
+
+bool caller_is_person(void)
+{
+    return current.caller.kind == CALLER_PERSON;
 }
 
 const struct acl_user *caller_ids(void)

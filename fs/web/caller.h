@@ -21,12 +21,13 @@ struct caller {
         CALLER_SERVER, /* the user of this process */
         CALLER_UID,
         CALLER_NAME,
-        CALLER_GUEST, /* nobody, with the group of the library */
+        CALLER_GUEST,  /* nobody, with the group of the library */
+        CALLER_PERSON, /* a named user with that group, who sees only their grants */
         CALLER_UNKNOWN,
     } kind;
     uid_t uid;                  /* of CALLER_UID, otherwise 0 */
-    char name[USER_NAME_BYTES]; /* of CALLER_NAME, otherwise "" */
-    gid_t library_gid;          /* of CALLER_GUEST; 0 until web_open_folder() has found it */
+    char name[USER_NAME_BYTES]; /* of CALLER_NAME and CALLER_PERSON, otherwise "" */
+    gid_t library_gid;          /* of a guest or person; 0 until web_open_folder() has found it */
     struct linked_file link;    /* The holder of a link acts as its maker, but only on this file. */
 };
 
@@ -46,6 +47,7 @@ bool caller_can_write(const struct caller *c);
 /* Act as `c` in this thread. After -EACCES, caller_is_checked() is true and no check passes. */
 int caller_assume(const struct caller *c);
 const struct caller *caller_current(void);
+bool caller_is_person(void); /* of the current caller */
 /* The ids of the current caller, until the next caller_assume(). */
 const struct acl_user *caller_ids(void);
 

@@ -268,6 +268,15 @@ static int tree_refresh(struct walk *w, struct catalog_dir *d)
     return r;
 }
 
+/* The holder of a link could open nothing but its file. */
+static int assume_reader(const struct caller *caller)
+{
+    struct caller person = *caller;
+
+    person.link.id[0] = '\0';
+    return caller_assume(caller->kind == CALLER_PERSON ? &person : &caller_server);
+}
+
 int catalog_refresh(struct catalog *c, int folder)
 {
     struct walk w = { .c = c, .folder = folder };
@@ -279,8 +288,9 @@ int catalog_refresh(struct catalog *c, int folder)
     if (c->refreshed_ns > asked_ns) /* Callers that have waited share one refresh. */
         return 0;
     started_ns = vs_now_ns(&vs_clock_system);
-    (void)caller_assume(&caller_server);
-    r = tree_refresh(&w, &c->root);
+    r = assume_reader(&caller);
+    if (r == 0)
+        r = tree_refresh(&w, &c->root);
     if (caller_assume(&caller) < 0)
         r = -EACCES;
     if (r == 0) {
@@ -316,3 +326,37 @@ int catalog_each(struct catalog *c, void *arg, catalog_fn *fn)
 }
 
 /* NOLINTEND(misc-no-recursion) */
+
+/* ---- the catalogs of people ---- */
+
+struct person_catalog {
+    struct person_catalog *next;
+    uint32_t uid;
+    struct catalog catalog;
+};
+
+void catalogs_init(struct catalogs *all)
+{
+    *all = (struct catalogs){ .lock = PTHREAD_MUTEX_INITIALIZER };
+    catalog_init(&all->library);
+}
+
+struct catalog *catalogs_get(struct catalogs *all)
+{
+    const uint32_t uid = caller_ids()->uid;
+    struct person_catalog *p;
+
+    if (!caller_is_person())
+        return &all->library;
+    VS_LOCK_SCOPE(&all->lock);
+    for (p = all->people; p != NULL; p = p->next)
+        if (p->uid == uid)
+            return &p->catalog;
+    p = malloc(sizeof(*p));
+    if (p == NULL)
+        return NULL;
+    *p = (struct person_catalog){ .next = all->people, .uid = uid };
+    catalog_init(&p->catalog);
+    all->people = p;
+    return &p->catalog;
+}

@@ -52,7 +52,8 @@ struct catalog {
 void catalog_init(struct catalog *c);
 void catalog_close(struct catalog *c);
 
-/* Include every change that was made before this call. It reads with the server's permissions. */
+/* Include every change that was made before this call. It reads with the server's permissions,
+ * or with those of a person. */
 int catalog_refresh(struct catalog *c, int folder);
 
 /* Call `fn` for each entry, in the order of their paths. `parent` is the path of `dir`, its
@@ -60,5 +61,17 @@ int catalog_refresh(struct catalog *c, int folder);
 typedef int catalog_fn(void *arg, const char *parent, const struct catalog_dir *dir,
                        const struct catalog_entry *e);
 int catalog_each(struct catalog *c, void *arg, catalog_fn *fn);
+
+/* The catalog of the library, and one for each person, whose paths are those of their own folder.
+ */
+struct catalogs {
+    struct catalog library;
+    pthread_mutex_t lock;          /* guards `people` */
+    struct person_catalog *people; /* They stay until the process exits. */
+};
+
+void catalogs_init(struct catalogs *all);
+/* Return the catalog of the thread's caller; NULL without memory. */
+struct catalog *catalogs_get(struct catalogs *all);
 
 #endif

@@ -113,8 +113,15 @@ static struct handle *add(struct handles *h, struct handle *handle)
     return handle;
 }
 
+static bool is_same_file(int a, int b)
+{
+    struct stat x, y;
+
+    return fstat(a, &x) == 0 && fstat(b, &y) == 0 && x.st_ino == y.st_ino;
+}
+
 /* Check that the caller could still open the file. A user's file may have been renamed or deleted.
- */
+ * A person's may have left their grants. */
 static int check_still_readable(const struct web *w, const struct handle *handle)
 {
     VS_AUTO_FD int fd = -1;
@@ -122,8 +129,10 @@ static int check_still_readable(const struct web *w, const struct handle *handle
     if (caller_equals(caller_current(), &caller_server))
         return 0;
     fd = web_open(w, handle->path, O_PATH);
-    if (fd < 0 && caller_has_link(caller_current()))
+    if (fd < 0 && (caller_has_link(caller_current()) || caller_is_person()))
         return fd;
+    if (caller_is_person() && !is_same_file(fd, handle->fd))
+        return -ENOENT;
     return fd == -EACCES || web_check_access(handle->fd, R_OK) == -EACCES ? -EACCES : 0;
 }
 

@@ -167,6 +167,8 @@ static struct vs_json *row_json(int folder, const struct found *f)
     }
     vs_json_set_text(row, "kind", S_ISDIR(st.st_mode) ? "folder" : "file");
     vs_json_set_u64(row, "modified_s", st.st_mtim.tv_sec > 0 ? (uint64_t)st.st_mtim.tv_sec : 0);
+    if (S_ISDIR(st.st_mode) && caller_is_person() && strchr(f->path, '/') == NULL)
+        vs_json_set_text(row, "access", web_check_grant_writes(fd) == 0 ? "write" : "read");
     if (!S_ISREG(st.st_mode))
         return row;
     vs_json_set_u64(row, "size", (uint64_t)st.st_size);
@@ -452,8 +454,9 @@ static void search_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
     const char *words = http_req_query(q, "q");
+    struct catalog *catalog = catalogs_get(&w->catalogs);
     struct listing l = { 0 };
-    int r = folder < 0 ? folder : 0;
+    int r = catalog != NULL ? 0 : -ENOMEM;
 
     if (words == NULL || words[strspn(words, " ")] == '\0') {
         http_reply_error(q, 400, "invalid", "The search term is missing: /api/search?q=words.");
@@ -461,24 +464,28 @@ static void search_answer(struct web *w, struct http_req *q)
     }
     if (!get_page(q, &l))
         return;
+    if (folder < 0)
+        r = folder;
     if (r == 0 && !web_get_flag(q, "cached"))
-        r = catalog_refresh(&w->catalog, folder);
+        r = catalog_refresh(catalog, folder);
     if (r == 0)
-        r = list_matches(&w->catalog, folder, words, &l);
+        r = list_matches(catalog, folder, words, &l);
     listing_reply(folder, q, &l, r, "");
 }
 
 static void recent_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
+    struct catalog *catalog = catalogs_get(&w->catalogs);
     struct listing l = { 0 };
-    int r;
+    int r = -ENOMEM;
 
     if (!get_page(q, &l))
         return;
-    r = folder < 0 ? folder : catalog_refresh(&w->catalog, folder);
+    if (catalog != NULL)
+        r = folder < 0 ? folder : catalog_refresh(catalog, folder);
     if (r == 0)
-        r = list_recent(&w->catalog, folder, &l);
+        r = list_recent(catalog, folder, &l);
     listing_reply(folder, q, &l, r, "");
 }
 

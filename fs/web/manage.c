@@ -70,6 +70,7 @@ static bool target_open(struct target *t, int folder, struct http_req *q, const 
 {
     const char *text = http_req_query(q, key);
     char *slash;
+    int r;
 
     if (text == NULL || text[0] == '\0' || web_path_check(text, t->path) < 0) {
         http_reply_error(q, 400, "path", "'%.200s' is not a valid path in the library.",
@@ -87,11 +88,12 @@ static bool target_open(struct target *t, int folder, struct http_req *q, const 
     t->dir = folder < 0
                  ? folder
                  : web_open_no_links(folder, slash != NULL ? t->path : "", O_PATH | O_DIRECTORY);
-    if (t->dir < 0)
-        reply_failure(q, t->dir, t->path);
+    r = t->dir < 0 ? t->dir : web_check_grant_writes(t->dir);
+    if (r < 0)
+        reply_failure(q, r, t->path);
     if (slash != NULL)
         *slash = '/';
-    return t->dir >= 0;
+    return r == 0;
 }
 
 /* Refuse a new name that would disappear from the page. False: the request was answered. */
@@ -364,8 +366,8 @@ WEB_RUN(redundancy)
 
 const struct http_route web_manage_routes[] = {
     { .path = "/api/folder", .methods = HTTP_POST, .begin = people_who_upload, .run = folder_run },
-    { .path = "/api/move", .methods = HTTP_POST, .begin = people_who_manage, .run = move_run },
-    { .path = "/api/delete", .methods = HTTP_POST, .begin = people_who_manage, .run = delete_run },
+    { .path = "/api/move", .methods = HTTP_POST, .begin = people_who_edit, .run = move_run },
+    { .path = "/api/delete", .methods = HTTP_POST, .begin = people_who_edit, .run = delete_run },
     { .path = "/api/redundancy",
       .methods = HTTP_GET | HTTP_POST,
       .begin = people_who_manage,

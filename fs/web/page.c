@@ -30,6 +30,8 @@
     FILE(restore_js, "fs/web/page/", "restore.js")                                                 \
     FILE(settings_js, "fs/web/page/", "settings.js")                                               \
     FILE(lost_js, "fs/web/page/", "lost.js")                                                       \
+    FILE(grants_js, "fs/web/page/", "grants.js")                                                   \
+    FILE(people_js, "fs/web/page/", "people.js")                                                   \
     FILE(forms_js, "fs/web/page/", "forms.js")                                                     \
     FILE(selection_js, "fs/web/page/", "selection.js")                                             \
     FILE(main_js, "fs/web/page/", "main.js")                                                       \

@@ -317,6 +317,8 @@ static bool refuse(struct http_req *q, const struct person *who, enum user_role 
                          : http_req_query(q, "link") != NULL
                              ? "This link has expired; ask whoever sent it for a new one."
                              : "Sign in first: open the page, or POST /sign-in.");
+    else if (who->caller.kind == CALLER_PERSON)
+        http_reply_error(q, 403, "role", "Only an administrator may do that.");
     else
         http_reply_error(
             q, 403, "role",
@@ -388,6 +390,23 @@ void people_who_manage(struct http_req *q)
                          "--web-users FILE, or with --web-manage.");
     else
         (void)may_write(q, &who);
+}
+
+bool people_edits(struct http_req *q)
+{
+    return people_caller(q).kind == CALLER_PERSON || people_manages(q);
+}
+
+void people_who_edit(struct http_req *q)
+{
+    if (people_caller(q).kind != CALLER_PERSON)
+        people_who_manage(q);
+}
+
+void people_who_share(struct http_req *q)
+{
+    if (people_caller(q).kind != CALLER_PERSON)
+        people_who_administer(q);
 }
 
 void people_with_film(struct http_req *q)

@@ -40,6 +40,10 @@ http_req_fn people_who_upload;     /* users with the role upload or administer *
 http_req_fn people_who_administer; /* users with the role administer */
 /* For destructive actions: administrators. Without sign-in, nobody, unless web.manages is set. */
 http_req_fn people_who_manage;
+/* Who may move, delete and restore files: those who manage, and people within their grants. */
+http_req_fn people_who_edit;
+/* Who may have share links: administrators and people. */
+http_req_fn people_who_share;
 /* Every user; and who has a link to a film, if the path is that of this film, or there is none. */
 http_req_fn people_with_film;
 /* Every user; and who has a stream link to the path (fs/web/stream_link.c). */
@@ -50,6 +54,8 @@ http_req_fn people_everybody;
 bool people_may_upload(struct http_req *q);
 /* Say whether people_who_manage() would admit the caller, without replying. */
 bool people_manages(struct http_req *q);
+/* The same for people_who_edit(). */
+bool people_edits(struct http_req *q);
 /* Return whether the caller has just entered the password again, or need not. If neither,
  * people_confirm() also replies with 403. */
 bool people_is_confirmed(struct http_req *q);

@@ -19,7 +19,7 @@
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
 
-#define WEB_ROUTES_MAX   64
+#define WEB_ROUTES_MAX   80
 #define WEB_HTTP_THREADS 8 /* A thread waits for the mount while it sends a whole file. */
 #define HOST_BYTES       256
 #define HOST_SEPARATORS  ",:" /* In -o, a comma ends the option. */
@@ -146,7 +146,7 @@ int web_server_listen(const struct web_config *config, uint16_t *ret_port, char 
     web.excludes_others = !allows_others(config->mountpoint);
     web.mountpoint = config->mountpoint;
     web.manages = config->manages;
-    catalog_init(&web.catalog);
+    catalogs_init(&web.catalogs);
     web.device = device_of(config->mountpoint);
     if (web.device == 0)
         return vs_explain(-ENOENT, why, "%.100s is not a V-Stack mount", config->mountpoint);

@@ -8,9 +8,11 @@
 #include "common/base/shell_word.h"
 #include "fs/web/film_link.h"
 #include "fs/web/people_impl.h"
+#include "fs/web/sandbox/helper.h"
 #include "fs/web/web.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -79,6 +81,8 @@ static void reply_me(struct http_req *q, const struct person *who)
         vs_json_set_text(j, "name", who->name);
     if (who->manages)
         vs_json_set_bool(j, "manages", true);
+    if (who->caller.kind == CALLER_PERSON)
+        vs_json_set_bool(j, "person", true);
     if (who->role != 0 && !caller_can_write(&who->caller))
         vs_json_set_bool(j, "read_only", true);
     if (who->film != NULL)
@@ -147,6 +151,40 @@ static int set_password(struct users *u, void *arg, char why[VS_WHY_BYTES])
     return r;
 }
 
+/* The share has the same password, so the helper changes both. */
+static int set_password_of_person(struct sign_in *s, char why[VS_WHY_BYTES])
+{
+    struct helper_request request = { .verb = HELPER_PEOPLE };
+    struct vs_json *j = vs_json_object();
+    struct vs_buf response = { 0 };
+    VS_AUTO_FREE char *payload = NULL;
+    const struct user *now;
+    int r;
+
+    vs_json_set_text(j, "action", "password");
+    vs_json_set_text(j, "name", s->user.name);
+    vs_json_set_text(j, "password", s->new_password);
+    payload = vs_json_print(j, false);
+    vs_json_free(j);
+    if (payload == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    request.payload_bytes = (uint32_t)strlen(payload);
+    r = helper_call(&request, payload, &response, NULL);
+    explicit_bzero(payload, request.payload_bytes);
+    if (r < 0)
+        vs_why_printf(why, "%s", response.len > 0 ? (const char *)response.data : vs_err_text(r));
+    vs_buf_close(&response);
+    if (r < 0)
+        return r;
+    VS_LOCK_SCOPE(&s->people->lock);
+    people_refresh_locked(s->people);
+    now = users_find(&s->people->users, s->user.name);
+    if (now == NULL || memcmp(now->salt, s->user.salt, USER_ID_BYTES) != 0)
+        return vs_explain(-ESTALE, why, "the account was changed meanwhile; sign in again");
+    s->user = *now;
+    return 0;
+}
+
 static void reply_token(struct http_req *q, const uint8_t token[SESSION_KEY_BYTES])
 {
     char hex[2 * SESSION_KEY_BYTES + 1] = "";
@@ -171,7 +209,9 @@ static void check_password(struct vs_job *job)
     (void)caller_assume(&caller_server);
     (void)setpriority(PRIO_PROCESS, 0, HASHER_NICE); /* of this thread alone, on Linux */
     is_right = user_has_password(s->user.role != 0 ? &s->user : NULL, s->password);
-    if (is_right && s->changes_password)
+    if (is_right && s->changes_password && s->user.is_person)
+        r = set_password_of_person(s, why);
+    else if (is_right && s->changes_password)
         r = users_change(p->users_file, why, set_password, s);
     vs_rand_system(key, sizeof(key));
     if (s->is_of_page)
@@ -321,6 +361,22 @@ static void sign_out_run(struct http_req *q)
 
 /* ---- links to films ---- */
 
+/* A person may pass on only what is in a folder that they may write. */
+static int check_may_share(const struct web *w, const char *path)
+{
+    VS_AUTO_FD int folder = web_open_folder(w);
+    VS_AUTO_FD int file = folder < 0 ? folder : web_open_below(folder, path, O_PATH);
+    VS_AUTO_FD int grant = -1;
+    char real[WEB_PATH_BYTES];
+    const int r = file < 0 ? file : web_real_path(folder, file, real);
+
+    if (r < 0)
+        return r;
+    real[strcspn(real, "/")] = '\0';
+    grant = web_open_no_links(folder, real, O_PATH);
+    return grant < 0 ? grant : web_check_grant_writes(grant);
+}
+
 static void link_answer(struct web *w, struct http_req *q)
 {
     const char *valid = http_req_query(q, "valid");
@@ -341,7 +397,13 @@ static void link_answer(struct web *w, struct http_req *q)
         return;
     }
     people_find(q, &who);
-    r = people_make_link(w, LINK_SHARE, who.name, path, until_s, link);
+    r = caller_is_person() ? check_may_share(w, path) : 0;
+    if (r == -EACCES) {
+        http_reply_error(q, 403, "denied", "You can share only from folders that you may change.");
+        return;
+    }
+    if (r == 0)
+        r = people_make_link(w, LINK_SHARE, who.name, path, until_s, link);
     if (r == -EBUSY) {
         http_reply_error(q, 409, "unfinished",
                          "'%.300s' is being written; share it when it is complete.", path);
@@ -376,10 +438,10 @@ const struct http_route web_people_routes[] = {
       .run = sign_in_run },
     { .path = "/sign-in", .methods = HTTP_GET, .begin = people_everybody, .run = first_visit_run },
     { .path = "/sign-out", .methods = HTTP_POST, .begin = people_everybody, .run = sign_out_run },
-    { .path = "/api/link", .methods = HTTP_POST, .begin = people_who_administer, .run = link_run },
+    { .path = "/api/link", .methods = HTTP_POST, .begin = people_who_share, .run = link_run },
     { .path = "/api/links",
       .methods = HTTP_GET | HTTP_POST,
-      .begin = people_who_administer,
+      .begin = people_who_share,
       .run = people_links_run },
     { .path = "/api/users",
       .methods = HTTP_GET,

@@ -5,6 +5,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/err.h"
+#include "fs/mount/inode/grant.h"
+#include "fs/mount/inode/view_names.h"
 #include "fs/mount/report/control.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include "fs/web/sandbox/helper.h"
@@ -125,7 +127,7 @@ static int open_folder(const struct web *w)
 }
 
 /* Open the folder with the server's rights, for a caller to whom its path is no barrier. A guest
- * gets its group. */
+ * or person gets its group. */
 static int open_folder_as_server(const struct web *w)
 {
     struct caller caller = *caller_current();
@@ -134,9 +136,30 @@ static int open_folder_as_server(const struct web *w)
 
     (void)caller_assume(&caller_server);
     fd = open_folder(w);
-    if (caller.kind == CALLER_GUEST)
+    if (caller.kind == CALLER_GUEST || caller.kind == CALLER_PERSON)
         caller.library_gid = fd >= 0 && fstat(fd, &st) == 0 ? st.st_gid : 0;
     r = caller_assume(&caller);
+    if (r < 0 && fd >= 0)
+        close(fd);
+    return r < 0 ? r : fd;
+}
+
+static int open_unchecked(int folder, const char *path, int flags, uint64_t links);
+
+/* The folder of a person has only their grants, and no path leads out of it. */
+static int open_folder_of_person(const struct web *w)
+{
+    VS_AUTO_FD int library = open_folder_as_server(w);
+    const struct caller person = *caller_current();
+    char path[sizeof(VIEW_PERSON_FORMAT) + sizeof("4294967295") + USER_NAME_BYTES];
+    int fd, r;
+
+    if (library < 0)
+        return library;
+    snprintf(path, sizeof(path), VIEW_PERSON_FORMAT, caller_ids()->uid, person.name);
+    (void)caller_assume(&caller_server);
+    fd = open_unchecked(library, path, O_PATH | O_DIRECTORY, RESOLVE_NO_SYMLINKS);
+    r = caller_assume(&person);
     if (r < 0 && fd >= 0)
         close(fd);
     return r < 0 ? r : fd;
@@ -147,6 +170,8 @@ static int open_folder_as_caller(const struct web *w)
     const struct caller *caller = caller_current();
     int r;
 
+    if (caller_is_person())
+        return open_folder_of_person(w);
     /* Guests have no account on this machine, so its directories say nothing about them. */
     if (caller->kind == CALLER_GUEST || (w->is_private && caller->kind != CALLER_SERVER))
         return open_folder_as_server(w);
@@ -157,14 +182,16 @@ static int open_folder_as_caller(const struct web *w)
 int web_open_folder(const struct web *w)
 {
     const int fd = open_folder_as_caller(w);
+    struct catalog *catalog;
     struct caller caller;
     int r;
 
     if (fd < 0 || !caller_has_link(caller_current()))
         return fd;
     caller = *caller_current();
-    /* The catalog has locks of its own. */
-    r = linked_file_find(&caller.link, (struct catalog *)&w->catalog, fd);
+    /* The catalogs have locks of their own. */
+    catalog = catalogs_get((struct catalogs *)&w->catalogs);
+    r = catalog != NULL ? linked_file_find(&caller.link, catalog, fd) : -ENOMEM;
     if (r == 0)
         r = caller_assume(&caller);
     if (r < 0)
@@ -204,6 +231,8 @@ mode_t web_new_mode(const struct web *w, int dir)
     char link[WEB_FD_PATH_BYTES];
 
     if (caller_is_checked()) /* It will belong to the server, and the guest must add to it. */
+        return 0777;
+    if (caller_is_person()) /* The others who have the folder are in the same group. */
         return 0777;
     web_fd_path(dir, link);
     if ((fstat(dir, &st) == 0 && (st.st_mode & shared) == shared) ||
@@ -255,6 +284,17 @@ int web_check_access(int fd, int access)
         return -EACCES;
     /* The faccessat() of the C library may fall back to a check that ignores the caller. */
     return syscall(SYS_faccessat2, fd, "", access, AT_EMPTY_PATH | AT_EACCESS) < 0 ? -errno : 0;
+}
+
+int web_check_grant_writes(int dir)
+{
+    char link[WEB_FD_PATH_BYTES], word[sizeof("write")] = "";
+
+    if (!caller_is_person())
+        return 0;
+    if (getxattr(web_fd_path(dir, link), VIEW_ACCESS_XATTR, word, sizeof(word) - 1) < 0)
+        return -errno;
+    return grant_access_parse(word) == GRANT_WRITE ? 0 : -EACCES;
 }
 
 int web_open_no_links(int folder, const char *path, int flags)
@@ -333,7 +373,7 @@ static bool is_snapshot_to_read(struct http_req *q, const char *path)
     if (strncmp(path, SNAPSHOTS_PATH, strlen(SNAPSHOTS_PATH)) != 0 ||
         strlen(path) >= WEB_PATH_BYTES || web_path_check(path + strlen(SNAPSHOTS_PATH), below) < 0)
         return false;
-    return (http_req_method(q) & (HTTP_GET | HTTP_HEAD)) != 0 && people_manages(q);
+    return (http_req_method(q) & (HTTP_GET | HTTP_HEAD)) != 0 && people_edits(q);
 }
 
 bool web_get_path(struct http_req *q, char ret[WEB_PATH_BYTES])

@@ -67,6 +67,17 @@ static void tree_end(struct http_req *q)
     tree_free(http_req_state(q));
 }
 
+/* The target of a symbolic link can have names from outside a person's grants. */
+static bool link_is_hidden(const struct tree *t, const char *path)
+{
+    VS_AUTO_FD int target = -1;
+
+    if (!t->is_archive || !caller_is_person())
+        return false;
+    target = web_open_below(t->folder, path, O_PATH);
+    return target < 0;
+}
+
 static int tree_add(struct tree *t, const char *path)
 {
     VS_AUTO_FD int fd = web_open_no_links(t->folder, path, O_PATH | O_NOFOLLOW);
@@ -76,6 +87,8 @@ static int tree_add(struct tree *t, const char *path)
 
     if (fd < 0 || fstat(fd, &st) < 0)
         return fd < 0 ? fd : -errno;
+    if (S_ISLNK(st.st_mode) && link_is_hidden(t, path))
+        return 0;
     if (S_ISLNK(st.st_mode) && readlinkat(fd, "", target, sizeof(target) - 1) < 0)
         return -errno;
     if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode) && !S_ISLNK(st.st_mode))
@@ -397,7 +410,7 @@ const struct http_route web_tree_routes[] = {
       .end = tree_end },
     { .path = "/api/deletion",
       .methods = HTTP_GET,
-      .begin = people_who_manage,
+      .begin = people_who_edit,
       .run = deletion_run,
       .end = tree_end },
     { .path = "/archive",

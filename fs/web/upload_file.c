@@ -6,6 +6,7 @@
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inbox/rules.h"
 #include "fs/web/replacement.h"
+#include "meta/model/name.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -53,6 +54,8 @@ int web_upload_file_resolve(const struct web *w, char path[WEB_PATH_BYTES])
     size_t len = 0, real_len;
     VS_AUTO_FD int dir = root < 0 ? root : destination_open(root, path, &len);
 
+    if (dir >= 0 && web_check_grant_writes(dir) < 0)
+        return -EACCES;
     /* Whoever may write to the inbox may add to the top of the library. */
     if (dir < 0 || len == 0 || web_real_path(root, dir, real) < 0)
         return dir == -EACCES ? dir : 0;
@@ -77,12 +80,22 @@ static mode_t new_mode(const struct web_upload_place *p)
     return web_new_mode(p->web, dir);
 }
 
-/* Open the folder of the file in the inbox. */
+/* Return the directory below which files are written. */
+static const char *staging_top(void)
+{
+    return caller_is_person() ? "" : INBOX;
+}
+
+/* Open the folder in which the file is written. */
 static int folder_open(const struct web_upload_place *p)
 {
     char path[sizeof(INBOX) + WEB_PATH_BYTES];
     size_t len = (size_t)(name_of(p->path) - p->path);
 
+    if (caller_is_person()) {
+        snprintf(path, sizeof(path), "%.*s", (int)(len - (len > 0)), p->path);
+        return web_open(p->web, path, O_PATH | O_DIRECTORY);
+    }
     /* The path ends with its last '/', or is the inbox itself. */
     snprintf(path, sizeof(path), "%s/%.*s", INBOX, (int)len, p->path);
     path[strlen(path) - 1] = '\0';
@@ -101,6 +114,8 @@ static int folder_make_one(const struct web_upload_place *p, size_t len, int abo
     struct stat st;
     bool is_public;
 
+    if (caller_is_person()) /* It is the destination. */
+        return mkdirat(above, name, mode) == 0 || errno == EEXIST ? 0 : -errno;
     snprintf(path, sizeof(path), "%.*s", (int)len, p->path);
     destination = web_open(p->web, path, O_PATH | O_DIRECTORY);
     if (destination >= 0)
@@ -123,7 +138,7 @@ static int folder_make(const struct web_upload_place *p, mode_t mode)
 
     if (dir != -ENOENT)
         return dir;
-    dir = web_open(p->web, INBOX, O_PATH | O_DIRECTORY);
+    dir = web_open(p->web, staging_top(), O_PATH | O_DIRECTORY);
     for (; dir >= 0 && (slash = strchr(at, '/')) != NULL; at = slash + 1) {
         VS_AUTO_FREE char *name = strndup(at, (size_t)(slash - at));
         VS_AUTO_FD int above = dir;
@@ -223,12 +238,33 @@ bool web_upload_file_is_known(const struct web_upload_place *p, uint64_t bytes)
         return false;
     web_upload_part_name(name_of(p->path), p->id, part);
     file = openat(dir, part, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-    if (file < 0 || (has_hash(file) && has_hash(place)))
+    if (file < 0 || (!caller_is_person() && has_hash(file) && has_hash(place)))
         return false;
     /* Only now, because the inbox keeps a duplicate of a file that was open during its upload. */
     film = web_open_unwatched(root, p->path);
     return film >= 0 && web_check_file(film, &st) == 0 && (uint64_t)st.st_size == bytes &&
            has_same_bytes(file, film, bytes);
+}
+
+/* Write the `n`th choice for a name: itself, then such as "episode (2).mkv". */
+static void numbered_name(const char *name, unsigned n, char ret[NS_NAME_BYTES_MAX + 1])
+{
+    if (n == 1)
+        snprintf(ret, NS_NAME_BYTES_MAX + 1, "%s", name);
+    else
+        ret[ns_name_numbered(name, strlen(name), n, ret)] = '\0';
+}
+
+static int rename_to_free_name(int dir, const char *part, const char *wanted)
+{
+    char name[NS_NAME_BYTES_MAX + 1];
+    int r = -EEXIST;
+
+    for (unsigned n = 1; r == -EEXIST && n <= NS_NAME_NUMBER_MAX; n++) {
+        numbered_name(wanted, n, name);
+        r = renameat2(dir, part, dir, name, RENAME_NOREPLACE) < 0 ? -errno : 0;
+    }
+    return r;
 }
 
 int web_upload_file_finish(const struct web_upload_place *p, uint64_t bytes, int64_t modified_ms,
@@ -252,6 +288,8 @@ int web_upload_file_finish(const struct web_upload_place *p, uint64_t bytes, int
     if (modified_ms >= 0 && utimensat(dir, part, times, AT_SYMLINK_NOFOLLOW) < 0)
         return -errno;
     *ret_ino = st.st_ino;
+    if (caller_is_person())
+        return rename_to_free_name(dir, part, name_of(p->path));
     return renameat(dir, part, dir, name_of(p->path)) < 0 ? -errno : 0;
 }
 
@@ -267,7 +305,7 @@ void web_upload_file_remove(const struct web_upload_place *p)
 
 int web_upload_file_space(const struct web *w, uint64_t *ret_bytes)
 {
-    VS_AUTO_FD int fd = web_open(w, INBOX, O_PATH | O_DIRECTORY);
+    VS_AUTO_FD int fd = web_open(w, staging_top(), O_PATH | O_DIRECTORY);
     struct statvfs st;
 
     if (fd < 0)
@@ -382,6 +420,30 @@ static int result_published(const struct vs_json *result, struct web_upload_resu
     return 1;
 }
 
+/* The file of a person is stored when it has its name, whatever happens to that afterwards. */
+static int result_of_person(const struct web_upload_place *p, uint64_t ino,
+                            struct web_upload_result *ret)
+{
+    VS_AUTO_FD int dir = folder_open(p);
+    const char *wanted = name_of(p->path);
+    char name[NS_NAME_BYTES_MAX + 1];
+    struct stat st;
+
+    *ret = (struct web_upload_result){ .phase = WEB_UPLOAD_STORED };
+    snprintf(ret->path, sizeof(ret->path), "%s", p->path);
+    for (unsigned n = 2; dir >= 0 && n <= NS_NAME_NUMBER_MAX; n++) {
+        numbered_name(wanted, n, name);
+        if (fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+            break;
+        if (st.st_ino != ino)
+            continue;
+        snprintf(ret->path, sizeof(ret->path), "%.*s%s", (int)(wanted - p->path), p->path, name);
+        snprintf(ret->note, sizeof(ret->note), "Its name was taken, so it got a number.");
+        break;
+    }
+    return 1;
+}
+
 int web_upload_file_result(const struct web_upload_place *p, uint64_t ino,
                            struct web_upload_result *ret)
 {
@@ -397,6 +459,8 @@ int web_upload_file_result(const struct web_upload_place *p, uint64_t ino,
         snprintf(ret->path, sizeof(ret->path), "%s", p->path);
         return 1;
     }
+    if (caller_is_person())
+        return result_of_person(p, ino, ret);
     fd = web_open(p->web, ".vstack/inbox", O_RDONLY);
     r = fd < 0 ? fd : web_read_all(fd, &text);
     if (r == 0)

@@ -5,6 +5,9 @@
  * and the inbox publishes it. Failure: an error of the mount leaves what the mount had committed of
  * the unfinished file, maybe nothing; web_upload_file_open() tells how much that is.
  *
+ * A person has no inbox. Their file is written in its folder, and numbered there if its name is
+ * taken.
+ *
  * Threads: any that may wait for the mount; one at a time for one upload. */
 #ifndef VS_FS_WEB_UPLOAD_FILE_H
 #define VS_FS_WEB_UPLOAD_FILE_H

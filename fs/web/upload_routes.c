@@ -57,6 +57,7 @@ static const struct fault faults[] = {
     { -EACCES, 403, "denied",
       "You have no permission to write to the inbox, or to that folder in it. An administrator "
       "can give the inbox to the library's group." },
+    { -EROFS, 403, "denied", "This folder is read-only." },
     { -EISDIR, 409, "folder", "The inbox has a folder of that name; choose another name." },
     { -ENOTDIR, 409, "folder",
       "A file has the name of one of the folders; choose another folder." },
@@ -67,7 +68,7 @@ static const struct fault faults[] = {
 /* Say whether repeating the request cannot help. */
 static bool is_refusal(int err)
 {
-    static const int refusals[] = { -EACCES, -EISDIR, -ENOTDIR, -ENAMETOOLONG, -ECANCELED };
+    static const int refusals[] = { -EACCES, -EROFS, -EISDIR, -ENOTDIR, -ENAMETOOLONG, -ECANCELED };
 
     for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++)
         if (err == refusals[i])
@@ -189,7 +190,7 @@ static bool get_replaced_path(struct http_req *q, char ret[WEB_PATH_BYTES])
     ret[0] = '\0';
     if (text == NULL)
         return true;
-    if (!people_manages(q))
+    if (!people_edits(q))
         http_reply_error(q, 403, "denied", "Only who may manage files can replace one.");
     else if (web_path_check(text, ret) < 0)
         http_reply_error(q, 400, "path", "replaces must be a path in the library.");

@@ -112,7 +112,8 @@ struct vs_json *view_json(const struct view *v, const struct cutter_film *film, 
     char file[2 * WEB_PATH_BYTES], text[256];
 
     snprintf(file, sizeof(file), "%s/%s", v->web->mountpoint, v->path);
-    vs_json_set_text(j, "file", file);
+    if (v->caller.kind != CALLER_PERSON) /* Their paths are not those of the mount. */
+        vs_json_set_text(j, "file", file);
     vs_json_set_text(j, "container", film->media.container);
     vs_json_set_u64(j, "duration_ms", film->media.duration_ms);
     vs_json_set(j, "tracks", tracks_json(film));

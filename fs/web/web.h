@@ -40,7 +40,7 @@ struct web {
     mode_t group_umask;     /* S_IWGRP if the umask had that bit; see web_new_mode() */
     struct vs_exec *exec;
     atomic_uint tasks;
-    struct catalog catalog;
+    struct catalogs catalogs;
     struct handles handles; /* films that players read */
 };
 
@@ -62,7 +62,7 @@ void web_start_with_link(struct http_req *q, web_fn *fn);
 /* Whether the query has `name`=1. */
 bool web_get_flag(struct http_req *q, const char *name);
 
-/* ---- the folder ---- */
+/* ---- the folder: the library, or for a person the directory that has their grants ---- */
 
 /* Open a path of web_path_check() below the folder, which is "" itself, with flags of open(2).
  * Links that lead out of the folder or into .vstack, and other file systems in it, are refused.
@@ -84,6 +84,8 @@ int web_open_no_links(int folder, const char *path, int flags);
 /* Check the caller's `access` to a file, as access(2) does. `fd` may have O_PATH, which wakes no
  * disk. -EACCES; -ENOSYS before Linux 5.8. */
 int web_check_access(int fd, int access);
+/* Check that an open directory is in a grant for writing, if the caller is a person. -EACCES. */
+int web_check_grant_writes(int dir);
 /* Write the path of an open file relative to `folder`, without symbolic links. */
 int web_real_path(int folder, int fd, char ret[WEB_PATH_BYTES]);
 /* The mode for a new directory in `dir`; a file gets the same without the execute bits. The group

@@ -4,7 +4,7 @@ import { announce, button, moment, post, settingRow, settingRows, showForm } fro
 import { decodePath, readable } from "./path.js";
 import { ask, make } from "./text.js";
 
-/** @typedef {{name: string, role: string, unix_user?: string}} User */
+/** @typedef {{name: string, role: string, unix_user?: string, person?: boolean}} User */
 /** @typedef {{id: string, link: string, user?: string, until_s: number}} Link */
 
 /** @type {Record<string, string>} */
@@ -64,7 +64,8 @@ const removeUser = ({ name }) => change({ title: `Remove ${name}?`, verb: "Remov
  * @param {User[]} users */
 function userRow(user, users) {
   const tie = user.unix_user ? `As the Unix user ${user.unix_user}` : "";
-  if (user.name === me.name) return settingRow(`${user.name} (you)`, ROLES[user.role], tie, button("Change password", changePassword, { id: "change-password" }));
+  const rights = user.person ? "One password for this page and the share" : ROLES[user.role];
+  if (user.name === me.name) return settingRow(`${user.name} (you)`, rights, tie, button("Change password", changePassword, { id: "change-password" }));
   return settingRow(user.name, ROLES[user.role], tie, rowButton("Edit", user.name, () => editUser(user, users)), rowButton("Remove", user.name, () => removeUser(user)));
 }
 
@@ -76,19 +77,25 @@ function linkRow({ id, link, user, until_s: until }) {
       content: ["The link stops working at once."], submit: () => post(`/api/links?revoke=${id}`) })));
 }
 
+/** @param {Link[]} links */
+const linkSection = (links) => [
+  heading("Share links", "Each plays one video without sign-in"),
+  links.length ? settingRows(...links.map(linkRow)) : make("p", { className: "note", textContent: "There are none. To share a video, press “Create a link” below the player." }),
+];
+
 /** @param {User} viewer
  * @param {() => Promise<void>} reload is called after a change
  * @returns {Promise<Node[]>} */
 export async function accountSections(viewer, reload) {
   me = viewer;
   reloadView = reload;
+  if (me.person) return [settingRows(userRow(me, [])), ...linkSection((await ask("/api/links")).links)];
   if (me.role !== "administer") return [settingRows(userRow(me, []))];
   /** @type {[{users: User[]}, {links: Link[]}]} */
   const [{ users }, { links }] = await Promise.all([ask("/api/users"), ask("/api/links")]);
   return [
-    make("div", { className: "with-button" }, heading("Users", "Of this page; the Samba share has its own"), button("Add user", () => editUser(null, users), { id: "add-user" })),
-    settingRows(...users.map((user) => userRow(user, users))),
-    heading("Share links", "Each plays one video without sign-in"),
-    links.length ? settingRows(...links.map(linkRow)) : make("p", { className: "note", textContent: "There are none. To share a video, press “Create a link” below the player." }),
+    make("div", { className: "with-button" }, heading("Users", "Of this page alone"), button("Add user", () => editUser(null, users), { id: "add-user" })),
+    settingRows(...users.filter((user) => !user.person).map((user) => userRow(user, users))),
+    ...linkSection(links),
   ];
 }

@@ -1,5 +1,6 @@
 // The actions on files and folders. Each asks in a dialog, and resolves when that has closed.
 import { announce, button, messageOf, post, showForm } from "./forms.js";
+import { isPerson } from "./grants.js";
 import { encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
 import { restore } from "./restore.js";
 import { ask, bytes, count, make, redundancy, redundancyMeaning } from "./text.js";
@@ -87,30 +88,38 @@ async function foldersIn(path) {
   return folders;
 }
 
-/** @param {Entry[]} entries */
-export function move(entries) {
+/** The part of a dialog in which a folder is chosen.
+ * @param {string} start
+ * @param {string} label
+ * @param {(folder: Entry) => boolean} isOffered */
+export function folderBrowser(start, label, isOffered) {
   const where = make("p", { className: "destination", tabIndex: -1 });
   const list = make("ul", { className: "folders" });
   let destination = "";
-  let remarks = "";
   const link = (/** @type {string} */ text, /** @type {string} */ path) => make("li", {}, button(text, () => open(path)));
   /** @param {string} path */
   async function open(path) {
     destination = path;
-    where.textContent = `To: ${readable(path ? `Library/${path}` : "Library")}`;
+    where.textContent = `${label}: ${readable(path ? `Library/${path}` : "Library")}`;
     if (list.contains(document.activeElement)) where.focus();
     list.replaceChildren();
     const rows = await foldersIn(path).then(
-      (folders) => folders.filter((folder) => !entries.some((entry) => entry.path === folder.path))
-        .map((folder) => link(folder.name, folder.path)),
+      (folders) => folders.filter(isOffered).map((folder) => link(folder.name, folder.path)),
       (error) => [make("li", { textContent: messageOf(error) })]);
     if (destination === path) list.replaceChildren(...(path ? [link("↑ Parent folder", folderOf(path))] : []), ...rows);
   }
-  open(folderOf(entries[0].path));
-  return showForm({ title: `Move ${describe(entries)}`, verb: "Move here", content: [where, list],
+  open(start);
+  return { content: [where, list], path: () => destination };
+}
+
+/** @param {Entry[]} entries */
+export function move(entries) {
+  const browser = folderBrowser(folderOf(entries[0].path), "To", (folder) => !entries.some((entry) => entry.path === folder.path));
+  let remarks = "";
+  return showForm({ title: `Move ${describe(entries)}`, verb: "Move here", content: browser.content,
     submit: forAll(entries, async (entry) => {
-      remarks += await moveTo(entry, join(destination, entry.path.slice(entry.path.lastIndexOf("/") + 1)));
-    }, () => `Moved ${describe(entries)} to ${readable(destination) || "the top folder"}.${remarks}`) });
+      remarks += await moveTo(entry, join(browser.path(), entry.path.slice(entry.path.lastIndexOf("/") + 1)));
+    }, () => `Moved ${describe(entries)} to ${readable(browser.path()) || "the top folder"}.${remarks}`) });
 }
 
 /** @param {string} path */
@@ -132,6 +141,7 @@ async function planDeletion(entries) {
     plan.unkept += Number(one.unkept_files);
     plan.days = Math.max(plan.days, Number(one.days));
   }
+  if (isPerson()) return plan; // The state of the disks is for administrators.
   // The free space includes the trash, which yields when little else is left.
   const { space, trash, nodes } = await ask("/api/live");
   const [free, trashed] = [Number(space.room_bytes), Number(trash.bytes) - Number(space.archive_trash_bytes ?? 0)];
@@ -167,7 +177,8 @@ async function offerUndo(entries, before) {
 function trashItems(entries) {
   let common = entries[0].path;
   while (common && !entries.every(({ path }) => path === common || path.startsWith(`${common}/`))) common = folderOf(common);
-  return ask(`/api/trash?path=${encodePath(common)}`).then((answer) => answer.entries, () => null);
+  return ask(`/api/trash?path=${encodePath(common)}`)
+    .then((/** @type {{entries: Item[]}} */ answer) => answer.entries.sort((a, b) => Number(a.id) - Number(b.id)), () => null);
 }
 
 /** @param {Entry[]} entries */

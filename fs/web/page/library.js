@@ -1,6 +1,7 @@
 // The library: videos, photos and folders as tiles or as a list, a page at a time.
 import { downloadFolder, newFolder } from "./actions.js";
 import { announce, byId, messageOf } from "./forms.js";
+import { grantsAllow, isPerson } from "./grants.js";
 import { icon } from "./icons.js";
 import { iconNameOf, isPhoto, isPlayable } from "./kinds.js";
 import { encodePath, folderLink, folderOf, nameOf, readable, withExactPath } from "./path.js";
@@ -48,6 +49,9 @@ let lastUsed;
 history.scrollRestoration = "manual";
 
 export const currentFolder = () => folder;
+/** Whether the viewer may move and delete what is in this folder. */
+const mayEditIn = (/** @type {string} */ path) => rights.manages || (isPerson() && grantsAllow(path));
+const mayAddTo = (/** @type {string} */ path) => rights.createsFolders && grantsAllow(path);
 
 /** @param {typeof rights} value */
 export function setRights(value) {
@@ -181,7 +185,7 @@ function render(of, page, offset) {
   const focused = document.activeElement?.closest("li")?.dataset.path;
   const hadFocus = offset === 0 && (entries.contains(document.activeElement) || byId("selection").contains(document.activeElement));
   const rows = page.entries.filter((entry) => of.kind === "folder" || entry.kind !== "missing").map(withExactPath)
-    .map((entry) => make("li", { dataset: { path: encodePath(entry.path) } }, tile(entry), rights.manages && of.kind !== "link" ? checkbox(entry, checked.has(entry.path)) : null));
+    .map((entry) => make("li", { dataset: { path: encodePath(entry.path) } }, tile(entry), mayEditIn(folderOf(entry.path)) && of.kind !== "link" ? checkbox(entry, checked.has(entry.path)) : null));
   if (offset === 0) entries.replaceChildren(...rows);
   else entries.append(...rows);
   showEmpty(page.total === 0 ? of.empty : "", of.hint);
@@ -245,9 +249,10 @@ async function show(next) {
   }
   view = next;
   byId("sorting").hidden = next.kind !== "folder";
-  byId("new-folder").hidden = next.kind !== "folder" || !rights.createsFolders;
+  byId("new-folder").hidden = next.kind !== "folder" || !mayAddTo(folder);
+  if (isPerson()) byId("upload").hidden = byId("choose-folder").hidden = !mayAddTo(folder);
   byId("download-folder").hidden = next.kind !== "folder" || !folder;
-  byId("start-selection").hidden = next.kind === "link" || !rights.manages;
+  byId("start-selection").hidden = next.kind === "link" || !mayEditIn(folder);
   byId("folder-versions").hidden = next.kind !== "folder" || !rights.manages;
   await load(next, 0, isSame ? entries.children.length : place?.rows);
   if (view !== next || !returns || next.kind === "search") return;
@@ -281,12 +286,13 @@ entries.addEventListener("keydown", (event) => {
 /** @param {string} path */
 export function showFolder(path) {
   const [key, order] = sort.value.split(" ");
+  const top = isPerson() ? "You have no folders yet" : "The library is empty";
   folder = path;
   document.title = path ? `${nameOf(path)} – V-Stack` : "V-Stack";
   showCrumbs(path);
   return show({ kind: "folder", url: `/api/list?path=${encodePath(path)}&sort=${key}&order=${order}${allFiles.ariaPressed === "true" ? "&all=1" : ""}`, noun: "item",
-    empty: path ? "This folder is empty" : "The library is empty",
-    hint: rights.createsFolders ? "Press “Upload”, or drop videos, photos and folders on this page." : "" });
+    empty: path ? "This folder is empty" : top,
+    hint: mayAddTo(path) ? "Press “Upload”, or drop videos, photos and folders on this page." : "" });
 }
 
 /** @param {string} text */

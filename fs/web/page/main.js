@@ -1,5 +1,6 @@
 // Chooses the view by the address: #/FOLDER, #search=WORDS, #recent, #trash, #storage, #settings or #play=PATH.
 // So links, bookmarks and the back button work. What the viewer may not do is not shown.
+import { loadGrants } from "./grants.js";
 import { drawIcons } from "./icons.js";
 import { leaveLibrary, loadTopFolders, markTopFolder, showFilm, showFolder, showRecent, showSearch, currentFolder, setRights } from "./library.js";
 import { decodePath, folderLink, folderOf, videoInAddress } from "./path.js";
@@ -21,6 +22,7 @@ const me = await ask("/api/me").catch(() => ({ role: "watch" })); // The library
 const linked = decodePath(/[?&]film=([^&]*)/.exec(location.search)?.[1] ?? ""); // by a link to this film alone
 const may = (role) => roles.indexOf(me.role) >= roles.indexOf(role);
 const hasSettings = Boolean(me.name || me.manages);
+const edits = me.person ? await loadGrants() > 0 : Boolean(me.manages);
 let shown = null; // the hash of the view that is shown, which stays behind the player
 
 function route() {
@@ -98,14 +100,14 @@ addEventListener("library-changed", () => { // for example after an upload
 });
 
 for (const element of document.querySelectorAll("[data-needs]")) element.hidden = !may(element.dataset.needs);
-document.getElementById("go-trash").hidden = !me.manages;
+document.getElementById("go-trash").hidden = !edits;
 setRights({ createsFolders: may("upload"), manages: Boolean(me.manages) });
-if (may("upload")) mountUploads(document.getElementById("upload-area"), currentFolder, Boolean(me.manages));
+if (may("upload")) mountUploads(document.getElementById("upload-area"), currentFolder, edits);
 if (me.read_only) document.getElementById("go-storage").hidden = true;
 else if (may("administer")) watchHealth();
 if (may("watch")) loadTopFolders();
 document.getElementById("go-settings").hidden = !hasSettings;
-if (me.name && may("administer") && !linked) {
+if (me.name && (me.person ? edits : may("administer")) && !linked) {
   share.hidden = false;
   share.addEventListener("click", () => shareVideo(currentPath()));
   allowSharing();

@@ -1,6 +1,7 @@
 // The selected entries of the library, and the bar with the actions on them.
 import { move, remove, rename, setRedundancy } from "./actions.js";
 import { button, byId, iconButton } from "./forms.js";
+import { isPerson } from "./grants.js";
 import { isPlayable } from "./kinds.js";
 import { shareVideo } from "./share.js";
 import { make } from "./text.js";
@@ -52,6 +53,7 @@ const item = (text, onclick, props) => button(text, onclick, { className: "", ..
 const renameItem = item("Rename…", () => run(rename), { id: "rename", title: "F2" });
 const shareItem = item("Create a link…", () => run(([entry]) => shareVideo(entry.path)), { id: "share-selected" });
 const versionsItem = item("Earlier versions…", () => run(([entry]) => showVersions(entry.path, entry.kind !== "folder")), { id: "versions" });
+const redundancyItem = item("Protection…", () => run(setRedundancy), { id: "redundancy" });
 const moreButton = iconButton("more", "More", null);
 moreButton.setAttribute("popovertarget", "item-menu");
 bar.append(summary,
@@ -59,8 +61,7 @@ bar.append(summary,
   button("Delete", () => run(remove), { id: "delete", title: "Delete" }),
   moreButton,
   make("div", { id: "item-menu", className: "menu", attributes: { popover: "" } },
-    item("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }), renameItem, shareItem, versionsItem,
-    item("Protection…", () => run(setRedundancy), { id: "redundancy" })),
+    item("Select all", () => selectAll(true), { id: "select-all", title: "Ctrl+A" }), renameItem, shareItem, versionsItem, redundancyItem),
   Object.assign(iconButton("close", "Clear the selection", () => selectAll(false)), { id: "select-none", title: "Escape" }));
 
 /** Call this when the entries have changed, or the library is hidden. */
@@ -70,6 +71,7 @@ export function updateSelection() {
   bar.hidden = byId("library").hidden || (entries.length === 0 && !("selecting" in list.dataset));
   summary.textContent = `${entries.length} selected`;
   renameItem.disabled = versionsItem.disabled = !isOne;
+  versionsItem.hidden = redundancyItem.hidden = isPerson();
   shareItem.hidden = !mayShare || !isOne || !isPlayable(entries[0].name);
 }
 

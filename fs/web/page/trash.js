@@ -1,5 +1,6 @@
 // The trash: what was deleted or overwritten, the newest first, with a deleted folder as one row.
 import { announce, button, byId, iconButton, messageOf, post, showForm } from "./forms.js";
+import { isPerson } from "./grants.js";
 import { icon } from "./icons.js";
 import { iconNameOf } from "./kinds.js";
 import { encodePath, folderOf, nameOf, readable } from "./path.js";
@@ -108,7 +109,7 @@ function updateSelection() {
   summary.textContent = `${groups.length} selected`;
   previewButton.hidden = !verb;
   previewButton.textContent = verb;
-  releaseButton.hidden = !groups.some(isHeld);
+  releaseButton.hidden = isPerson() || !groups.some(isHeld);
 }
 
 /** @param {boolean} isChecked */
@@ -192,8 +193,9 @@ async function load() {
   byId("trash-total").textContent = entries.length ? `${count(filesOf(entries).length, "file")}, ${bytes(sizeOf(entries))}` : "";
   byId("trash-note").textContent = days ? `Files stay for up to ${count(days, "day")}. When the disks are nearly full, the oldest go sooner.`
     : "The trash is turned off, so deletions are final.";
-  byId("undo").hidden = !days;
-  byId("release").hidden = !entries.some((item) => item.hold);
+  byId("undo").hidden = isPerson() || !days;
+  byId("release").hidden = isPerson() || !entries.some((item) => item.hold);
+  byId("empty").hidden = isPerson();
   byId("empty").toggleAttribute("disabled", entries.length === 0);
   render();
 }

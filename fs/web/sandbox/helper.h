@@ -45,6 +45,7 @@ enum helper_verb {
     HELPER_MIRROR_RUN,
     HELPER_ALERT_ADDRESS, /* the payload */
     HELPER_ALERT_TEST,
+    HELPER_PEOPLE, /* the payload: fs/admin/people/request.h */
 };
 
 /* An entry of HELPER_LIST_MOUNTED, or if `sequence` is not 0, of HELPER_LIST_DEVICES. */

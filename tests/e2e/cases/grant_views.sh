@@ -123,7 +123,7 @@ before=$(date -d "+2 hours" +@%s.%N) # by the clock of the mount
 grant Stock
 rm -r "$MNT/Done"
 refute test -e "$folder"
-vs undo --since "$before" "$MNT" >/dev/null
+with_clock vs undo --since "$before" "$MNT" >/dev/null
 equal "grants after an undo" "$(cat "$MNT/Done/Raw/cut"):$(granted)" newer:
 grant Done write:games
 rm -r "$MNT/Done"
