@@ -22,6 +22,9 @@ ROOMS += fs/admin/machines
 # The setup of a single machine: its questions, its plan, and a step for each part
 ROOMS += fs/admin/standalone
 
+# People: their Unix accounts and Samba shares, which follow from the grants of folders
+ROOMS += fs/admin/people
+
 # The machine's physical disks: listing them, formatting blank ones, and mounting them
 ROOMS += fs/admin/disks
 

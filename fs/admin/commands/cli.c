@@ -164,7 +164,10 @@ const struct cli_command *cli_parse(struct cli_args *a, int argc, char **argv)
     }
     if (!parse_options(top, top, a, argc, argv))
         return NULL;
-    if (top->fn == NULL) {
+    if (top->usual != NULL && a->rest_count == 0) {
+        c = cli_find(top, top->usual);
+        a->subcommand = top->usual;
+    } else if (top->fn == NULL) {
         c = a->rest_count > 0 ? cli_find(top, a->rest[0]) : NULL;
         if (a->rest_count == 0)
             cli_fail("missing subcommand; see vstackfs %s --help", top->name);

@@ -21,6 +21,7 @@ struct cli_command {
     const char *notes;
     const char *mix_up_advice; /* after too many operands: the command that was probably meant */
     const char *task;          /* starts a group of commands in the overview */
+    const char *usual;         /* the subcommand that runs if none is given */
     bool operand_is_mount;     /* its one operand is the same as --mount */
     bool finds_mount;          /* it finds its mount by a path, so --mount may stay NULL */
     /* Refuse repeated options, and --json, --force and --mount unless they are listed. */
@@ -65,6 +66,7 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
     cli_status, cli_top, cli_umount, cli_up, cli_wait, cli_web, cli_web_cert, cli_web_link,
     cli_web_user_add, cli_web_user_change, cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
+cli_fn cli_user_change, cli_user_list;
 cli_fn cli_export, cli_import, cli_mirror;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 

@@ -403,6 +403,31 @@ const struct cli_command cli_commands[] = {
       "All members reject the current certificates of NAME within a minute.",
       "vstackfs cluster revoke client/laptop" },
 
+    { "user", "", NULL, "", "manage people and their folders",
+      "A person has one password for Samba and the web interface, and sees only the granted "
+      "folders. It needs a machine from vstackfs setup. Without a subcommand, it lists the people.",
+      "vstackfs user add carl --write Clients/Acme --read Stock", .task = "People",
+      .usual = "list" },
+    { "user add", "NAME", cli_user_change, "--read --write --yes --json", "add a person",
+      "FOLDER is absolute, or relative to the top of the library, which is \".\". Reads the "
+      "password from the terminal or from standard input. If the machine has an account NAME, it "
+      "asks before it takes that over.",
+      "vstackfs user add carl --write Clients/Acme --read Stock" },
+    { "user change", "NAME", cli_user_change, "--read --write --revoke --json",
+      "change a person's folders",
+      "Other grants stay. The person's Samba connections are closed.",
+      "vstackfs user change carl --read Clients/Acme --revoke Stock" },
+    { "user password", "NAME", cli_user_change, "--json", "set a person's password",
+      "Reads it from the terminal or from standard input. The person's sessions and connections "
+      "are closed.",
+      "vstackfs user password carl" },
+    { "user remove", "NAME", cli_user_change, "--json", "remove a person",
+      "Ends the person's grants, sessions, connections and links at once. The files stay.",
+      "vstackfs user remove carl" },
+    { "user list", "", cli_user_list, "--json", "list the people",
+      "Prints each person's folders and their shares.",
+      "vstackfs user list" },
+
     { "web", "[MOUNT]", cli_web,
       "--listen --web-users --web-manage --web-hosts --web-tls --insecure-lan --mount --cluster "
       "--key-file",

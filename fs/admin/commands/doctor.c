@@ -455,11 +455,13 @@ static int check_mount(struct doctor *d, const char *mount)
     check_stores(d, status);
     doctor_check_foreign_files(d, status);
     check_trash(d, mount, vs_json_get(status, "trash"));
-    if (!is_late)
+    if (!is_late) {
         check_clocks(d, status);
-    else
+        doctor_check_people(d, mount);
+    } else {
         doctor_found(d, "skipped", NULL,
                      "the status took too long to also check versions and clocks");
+    }
     vs_json_free(status);
     return 0;
 }

@@ -27,6 +27,11 @@ void doctor_check_block_size(struct doctor *d, const char *node, const char *pat
 void doctor_check_foreign_files(struct doctor *d, const struct vs_json *status);
 void doctor_check_foreign_data(struct doctor *d, const char *data);
 
+/* ---- fs/admin/commands/doctor_people.c ---- */
+
+/* Add a finding wherever the accounts or shares of people differ from the grants. */
+void doctor_check_people(struct doctor *d, const char *mount);
+
 /* ---- fs/admin/commands/doctor_boot.c ---- */
 
 /* These two add a finding only for a problem. `path` may also be a URL or a bucket. */

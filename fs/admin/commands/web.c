@@ -7,11 +7,10 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/base/rand.h"
-#include "common/os/secret_input.h"
 #include "common/os/service.h"
 #include "common/os/text_file.h"
-#include "common/text/edited_file.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/support/password.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/web/cert_make.h"
 #include "fs/web/film_link.h"
@@ -101,42 +100,18 @@ static int remove_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
     return users_remove(u, ((const struct change *)arg)->name, why);
 }
 
-static char *read_piped_password(void)
+/* A person also has a Samba account and grants. True: the reason is on stderr. */
+static bool is_person(const char *file, const char *name)
 {
-    EDITED_FILE_AUTO struct edited_file f = { 0 };
-    char *bytes = NULL, *line = NULL, why[VS_WHY_BYTES] = "there is no password on standard input";
-    size_t size = 0;
-    const ssize_t len = getline(&bytes, &size, stdin);
+    char why[VS_WHY_BYTES];
+    struct users u;
+    const struct user *user = users_load(file, &u, why) == 0 ? users_find(&u, name) : NULL;
+    const bool is_found = user != NULL && user->is_person;
 
-    if (len > 0 && edited_file_init(&f, "standard input", bytes, (size_t)len, why) == 0)
-        line = edited_file_next_line(&f);
-    if (len > 0)
-        explicit_bzero(bytes, (size_t)len);
-    free(bytes);
-    if (line != NULL)
-        return strdup(line);
-    cli_fail("%s", why);
-    return NULL;
-}
-
-/* Read a password from the terminal, without showing it, twice; or, if standard input is no
- * terminal, from its first line. Returns text on the heap; NULL: the reason is on stderr. */
-static char *read_password(void)
-{
-    char *password, typed[1024];
-    int r;
-
-    if (isatty(STDIN_FILENO)) {
-        r = secret_input_new("Password: ", typed, sizeof(typed));
-        password = r == 0 ? strdup(typed) : NULL;
-        explicit_bzero(typed, sizeof(typed));
-        if (r == -EINVAL)
-            cli_fail("the passwords do not match");
-        else if (r < 0)
-            cli_fail("no password was read: %s", vs_err_text(r));
-        return password;
-    }
-    return read_piped_password();
+    users_close(&u);
+    if (is_found)
+        cli_fail("%s is a person with granted folders; see vstackfs user --help", name);
+    return is_found;
 }
 
 /* False: it is no role, and the reason is on stderr. */
@@ -157,7 +132,9 @@ int cli_web_user_add(struct cli_args *a)
 
     if (a->role != NULL && !parse_role(a->role, &c.role))
         return 1;
-    password = read_password();
+    if (is_person(file, c.name))
+        return 1;
+    password = cli_read_password();
     if (password == NULL)
         return 1;
     c.password = password;
@@ -197,6 +174,8 @@ int cli_web_user_change(struct cli_args *a)
     char usual[USERS_PATH_BYTES], why[VS_WHY_BYTES];
     struct change c = { .name = a->rest[0] };
 
+    if (is_person(users_file(a, usual), c.name))
+        return 1;
     if (strcmp(a->subcommand, "unix") == 0) {
         change = set_unix_user;
         c.unix_user = a->rest_count > 1 ? a->rest[1] : "";

@@ -5,6 +5,7 @@
 #include "fs/admin/disks/list.h"
 #include "fs/admin/host/machine_record.h"
 #include "fs/admin/host/program.h"
+#include "fs/admin/host/samba.h"
 #include "fs/admin/host/share_record.h"
 #include "fs/admin/host/units.h"
 #include "fs/admin/standalone/own_file.h"
@@ -14,7 +15,6 @@
 #define STANDALONE_GROUP      MACHINE_GROUP
 #define STANDALONE_WORD_BYTES 72
 #define MIRROR_SERVICE        "vstack-mirror@main"
-#define SAMBA_CONF            "/etc/samba/smb.conf"
 #define PAGE_ANY_ADDRESS      "0.0.0.0"
 #define ANSWER_NONE           "none"
 #define ANSWER_UNCHANGED      "unchanged"
@@ -39,6 +39,7 @@ struct secrets {
 struct standalone {
     const struct cli_args *args;
     bool may_ask;
+    bool is_survey; /* for doctor, which must not wait for the mount */
     char host[STANDALONE_WORD_BYTES];
     char mount_conf[MACHINE_PATH_BYTES];
     char data[DISK_PATH_BYTES], mountpoint[DISK_PATH_BYTES];
@@ -78,7 +79,7 @@ struct step {
 
 extern const struct step step_library, step_accounts, step_nodes, step_group, step_defaults,
     step_samba, step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin,
-    step_former;
+    step_people, step_former;
 
 /* ---- state.c ---- */
 
@@ -146,8 +147,6 @@ const char *library_node_directory(const struct host_disk *d, char ret[MACHINE_P
 bool access_is_granted(const struct standalone *s);
 /* Return whether the machine has Samba, and is to have a share. */
 bool share_is_wanted(const struct standalone *s);
-/* Return whether Samba's configuration names the file. A line that is commented out counts, too. */
-bool samba_includes(const char *path);
 /* Save the file, check it, and have Samba's configuration include it. */
 int samba_include(struct standalone *s, const struct own_file *f);
 /* Write the packages that would announce the share, each after a blank. False: none is missing. */

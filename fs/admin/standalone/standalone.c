@@ -18,7 +18,7 @@ static const struct step *const steps[] = { &step_library, &step_accounts,  &ste
                                             &step_group,   &step_defaults,  &step_samba,
                                             &step_share,   &step_discovery, &step_page,
                                             &step_alerts,  &step_mirror,    &step_jellyfin,
-                                            &step_former };
+                                            &step_people,  &step_former };
 #define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
 
 /* ---- checks ---- */
@@ -286,7 +286,10 @@ bool standalone_find_differences(char ret[STANDALONE_NAMES_BYTES])
     if (geteuid() != 0 || access(machine_config_path(path, "setup.conf"), F_OK) < 0)
         return false;
     s = standalone_new(&no_arguments);
-    differs = s != NULL && !mount_option_find(s, "cluster", NULL) && find_due_steps(s, is_due);
+    if (s == NULL)
+        return false;
+    s->is_survey = true;
+    differs = !mount_option_find(s, "cluster", NULL) && find_due_steps(s, is_due);
     if (differs)
         name_steps(is_due, ret);
     standalone_free(s);

@@ -78,10 +78,20 @@ static bool is_library_group(const struct vs_json *group)
     return strcmp(name_of(group), STANDALONE_GROUP) == 0;
 }
 
+static bool is_people_group(const struct vs_json *group)
+{
+    return strcmp(name_of(group), MACHINE_PEOPLE_GROUP) == 0;
+}
+
+static bool is_own_group(const struct vs_json *group)
+{
+    return is_library_group(group) || is_people_group(group);
+}
+
 static bool is_group_of_files(const struct vs_json *group)
 {
     return is_valid(ID_GROUP, group) &&
-           (is_library_group(group) || vs_json_get(group, "has_files") != NULL);
+           (is_own_group(group) || vs_json_get(group, "has_files") != NULL);
 }
 
 /* Return whether former members may join it. */
@@ -91,7 +101,7 @@ static bool is_joinable(const struct vs_json *group)
 
     if (id == ID_NONE)
         id = former_id(group);
-    return is_group_of_files(group) && (is_library_group(group) || id >= ORDINARY_ID_MIN);
+    return is_group_of_files(group) && (is_own_group(group) || id >= ORDINARY_ID_MIN);
 }
 
 static bool was_member(const struct vs_json *group, const struct vs_json *user)
@@ -99,7 +109,8 @@ static bool was_member(const struct vs_json *group, const struct vs_json *user)
     FOR_EACH (member, group, "members")
         if (vs_json_text(member) != NULL && strcmp(vs_json_text(member), name_of(user)) == 0)
             return true;
-    return strcmp(former_word(user, "group"), name_of(group)) == 0;
+    /* A person who was removed keeps the primary group. */
+    return !is_people_group(group) && strcmp(former_word(user, "group"), name_of(group)) == 0;
 }
 
 static bool is_user_wanted(const struct standalone *s, const struct vs_json *user)
@@ -202,6 +213,11 @@ static void print_member(const struct standalone *s, const struct vs_json *group
     if (is_library_group(group) && share_is_wanted(s) && strcmp(user, s->answers.user) != 0)
         standalone_print_line("accounts", "%s joins %s; for the share, run: smbpasswd -a %s", user,
                               name_of(group), user);
+    else if (is_people_group(group) && present_id(ID_USER, user) != ID_NONE)
+        standalone_print_line("accounts", "%s, who exists here, gets the folders of the former %s",
+                              user, user);
+    else if (is_people_group(group))
+        standalone_print_line("accounts", "%s gets the former folders", user);
     else
         standalone_print_line("accounts", "%s joins %s", user, name_of(group));
 }
@@ -235,6 +251,7 @@ static int create_account(struct standalone *s, enum id_kind kind, const struct 
         argv[count++] = id;
     }
     if (kind == ID_USER) {
+        const bool was_person = strcmp(former_word(account, "group"), MACHINE_PEOPLE_GROUP) == 0;
         const uint32_t own_group = present_id(ID_GROUP, name);
         const bool has_own_group =
             own_group != ID_NONE && own_group != 0 &&
@@ -243,7 +260,12 @@ static int create_account(struct standalone *s, enum id_kind kind, const struct 
         argv[count++] = "--no-create-home";
         argv[count++] = "--shell=/usr/sbin/nologin";
         argv[count++] = "--gid";
-        argv[count++] = has_own_group ? name : NO_GROUP_ID_TEXT;
+        if (was_person && present_id(ID_GROUP, MACHINE_PEOPLE_GROUP) != ID_NONE) {
+            argv[count++] = MACHINE_PEOPLE_GROUP;
+            argv[count++] = "--home-dir=/nonexistent";
+        } else {
+            argv[count++] = has_own_group ? name : NO_GROUP_ID_TEXT;
+        }
     }
     argv[count] = name;
     return program_run(argv, NULL, NULL, s->why);

@@ -256,6 +256,12 @@ static bool is_user_usable(const struct standalone *s, const struct vs_json *use
             accounts_restore_user(s, unix_user));
 }
 
+/* A person comes back by the grants (step_people.c). As a plain user, it would see all folders. */
+static bool is_person(const struct vs_json *user)
+{
+    return vs_json_get(user, "person") != NULL;
+}
+
 static int users_add(struct users *users, void *arg, char why[VS_WHY_BYTES])
 {
     const struct standalone *s = arg;
@@ -266,7 +272,7 @@ static int users_add(struct users *users, void *arg, char why[VS_WHY_BYTES])
         char password[VS_ID_TEXT_BYTES]; /* Nobody gets to know it. */
         struct vs_id secret;
 
-        if (r < 0 || !is_user_usable(s, user))
+        if (r < 0 || is_person(user) || !is_user_usable(s, user))
             continue;
         vs_rand_system(&secret, sizeof(secret));
         vs_id_to_text(&secret, password);
@@ -305,7 +311,7 @@ static void former_print_plan(const struct standalone *s)
                        is_mirror_usable(s, mirror) ? "" : missing);
     former_share_print_plan(s);
     FOR_EACH (user, s, "web_users")
-        if (strcmp(former_text(user, "name"), s->answers.user) != 0)
+        if (!is_person(user) && strcmp(former_text(user, "name"), s->answers.user) != 0)
             print_item("web user", former_text(user, "name"),
                        is_user_usable(s, user)
                            ? ", who needs a new password: vstackfs web-user add"

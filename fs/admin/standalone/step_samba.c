@@ -26,21 +26,9 @@ static bool file_has(const char *path, const char *wanted)
            strstr(text, wanted) != NULL;
 }
 
-bool samba_includes(const char *path)
-{
-    return file_has(SAMBA_CONF, path);
-}
-
 int samba_include(struct standalone *s, const struct own_file *f)
 {
-    char line[MACHINE_PATH_BYTES + sizeof("include = \n")];
-
-    if (own_file_save(f, s->why) < 0 || standalone_run(s, "testparm", "-s", f->path) < 0)
-        return -EINVAL;
-    if (samba_includes(f->path))
-        return 0;
-    snprintf(line, sizeof(line), "include = %s\n", f->path);
-    return machine_append_text(SAMBA_CONF, line, s->why);
+    return own_file_save(f, s->why) < 0 ? -EINVAL : samba_include_file(f->path, s->why);
 }
 
 /* ---- what the user's shares need; `config` is the output of testparm ---- */

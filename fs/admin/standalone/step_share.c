@@ -2,7 +2,6 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/standalone/impl.h"
 #include "fs/admin/standalone/own_file.h"
-#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -28,31 +27,16 @@
     "    shadow:snapdir = .vstack/snapshots\n"                                                     \
     "    shadow:sort = desc\n"
 
-static bool is_samba_installed(void)
-{
-    return program_exists("smbd") && access(SAMBA_CONF, F_OK) == 0;
-}
-
 bool share_is_wanted(const struct standalone *s)
 {
-    return s->answers.share[0] != '\0' && is_samba_installed();
-}
-
-/* Samba refuses every connection to a share that names a missing module. */
-static bool has_modules(void)
-{
-    glob_t found = { 0 };
-    const int r = glob("/usr/lib*/{,*/}samba/vfs/fruit.so", GLOB_BRACE, NULL, &found);
-
-    globfree(&found);
-    return r == 0;
+    return s->answers.share[0] != '\0' && samba_is_installed();
 }
 
 static struct own_file share_file(const struct standalone *s)
 {
     const char *path = s->mountpoint;
 
-    if (!has_modules())
+    if (!samba_has_modules())
         return own_file_make(SHARE_FILE, SHARE_TEXT, s->answers.share, path, path);
     return own_file_make(SHARE_FILE, SHARE_TEXT MODULES_TEXT, s->answers.share, path, path, path);
 }
@@ -66,7 +50,7 @@ int share_choose_name(struct standalone *s)
     const bool is_settled = name[0] != '\0' && samba_includes(share.path);
     VS_AUTO_FREE char *shares = NULL;
 
-    if (is_settled || s->answers.user[0] == '\0' || !is_samba_installed())
+    if (is_settled || s->answers.user[0] == '\0' || !samba_is_installed())
         return 0;
     if (program_run(PROGRAM_ARGV("testparm", "-s", SAMBA_CONF), NULL, &shares, s->why) < 0)
         return -EINVAL;
@@ -83,10 +67,7 @@ int share_choose_name(struct standalone *s)
 
 bool share_needs_password(const struct standalone *s)
 {
-    char why[VS_WHY_BYTES];
-
-    return share_is_wanted(s) && s->answers.user[0] != '\0' &&
-           program_run(PROGRAM_ARGV("pdbedit", "--user", s->answers.user), NULL, NULL, why) < 0;
+    return share_is_wanted(s) && s->answers.user[0] != '\0' && !samba_has_account(s->answers.user);
 }
 
 static bool share_differs(const struct standalone *s)
@@ -118,15 +99,9 @@ static void share_print_kept(const struct standalone *s)
 
 static int add_account(struct standalone *s)
 {
-    char twice[2 * QUESTION_ANSWER_BYTES + 2];
-    int r;
-
     if (s->secrets.password[0] == '\0')
         return standalone_fail(s, "the Samba account of %s was removed meanwhile", s->answers.user);
-    snprintf(twice, sizeof(twice), "%s\n%s\n", s->secrets.password, s->secrets.password);
-    r = program_run(PROGRAM_ARGV("smbpasswd", "-a", "-s", s->answers.user), twice, NULL, s->why);
-    explicit_bzero(twice, sizeof(twice));
-    return r;
+    return samba_set_password(s->answers.user, s->secrets.password, s->why);
 }
 
 static int share_apply(struct standalone *s)

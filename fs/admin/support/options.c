@@ -33,6 +33,18 @@ static int add_disk(const struct conf_value *v)
     return 0;
 }
 
+static int add_grant(const struct conf_value *v)
+{
+    struct cli_args *a = v->values;
+    const char *option = vs_conf_is(v->option, "read") ? "read" : "revoke";
+
+    if (a->grant_count == CLI_GRANTS_MAX)
+        return vs_explain(-EINVAL, v->why, "at most %d folders", CLI_GRANTS_MAX);
+    a->grants[a->grant_count].option = vs_conf_is(v->option, "write") ? "write" : option;
+    a->grants[a->grant_count++].folder = v->text;
+    return 0;
+}
+
 /* clang-format off */
 static const struct conf_option options[] = {
     { "--json", conf_switch, AT(json), "Print JSON." },
@@ -106,6 +118,7 @@ static const struct conf_option options[] = {
     { "--yes", conf_switch, AT(yes), "Ask nothing. Only the named disks are used.",
       .command = "setup" },
     { "--yes", conf_switch, AT(yes), FORMAT_HELP, .command = "join" },
+    { "--yes", conf_switch, AT(yes), "Take over an existing account NAME.", .command = "user" },
     { "--yes", conf_switch, AT(yes), FORMAT_HELP " Accept a replacement that is too small.",
       .command = "node" },
     { "--yes", conf_switch, AT(yes), "Delete them permanently, and release the deletion hold." },
@@ -252,6 +265,9 @@ static const struct conf_option options[] = {
     { "--web-tls DIR", conf_text, AT(web_tls), "Serve HTTPS with the certificate in DIR." },
     { "--insecure-lan", conf_switch, AT(insecure_lan),
       "Allow addresses other than loopback without encryption." },
+    { "--read FOLDER", add_grant, AT(grant_count), "Allow reading FOLDER; repeat it for each." },
+    { "--write FOLDER", add_grant, AT(grant_count), "Also allow changing and deleting in it." },
+    { "--revoke FOLDER", add_grant, AT(grant_count), "Remove the grant of FOLDER." },
     { "--role ROLE", conf_text, AT(role), "One of watch, upload and administer." },
     { "--unix-user USER", conf_text, AT(unix_user), "Access files as this Unix user." },
     { "--at URL", conf_text, AT(at), "Address of the web interface, to print a complete link." },

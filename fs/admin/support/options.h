@@ -7,9 +7,10 @@
 #include "fs/admin/bench/options.h"
 #include "node/s3/place.h"
 
-#define CLI_ARGS_MAX  1024
-#define CLI_DISKS_MAX NODES_MAX
-#define CLI_NOT_GIVEN UINT64_MAX
+#define CLI_ARGS_MAX   1024
+#define CLI_DISKS_MAX  NODES_MAX
+#define CLI_GRANTS_MAX 256
+#define CLI_NOT_GIVEN  UINT64_MAX
 
 /* What was not given is 0 or NULL, unless its row has a default. */
 struct cli_args {
@@ -47,6 +48,10 @@ struct cli_args {
     uint64_t mirror_hour; /* or CLI_NOT_GIVEN */
     const char *listen, *web_users, *web_tls, *web_hosts, *unix_user, *role, *at;
     bool insecure_lan, web_manage, end_all;
+    struct {
+        const char *option, *folder; /* "read", "write" or "revoke" */
+    } grants[CLI_GRANTS_MAX];
+    unsigned grant_count;
     struct bench_options bench;
     uint64_t seed; /* or CLI_NOT_GIVEN */
     unsigned seconds;

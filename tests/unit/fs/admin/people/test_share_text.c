@@ -1,0 +1,59 @@
+/* The names of the shares of people. */
+#include "fs/admin/people/share_text.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static void a_name_is_plain_and_merges_with_no_other_section(void **state)
+{
+    static const char taken[] = "[My Videos]\n\tpath = /srv/[Trip]\n[Über]\n[a]\n[a-2]\n";
+    static const char *const names[][2] = {
+        { "Trip", "Trip" },       { "myvideos", "myvideos-2" }, { "üBER", "üBER-2" },
+        { "A", "A-3" },           { "Glo bal", "Glo bal-2" },   { "homes", "homes-2" },
+        { "IPC$", "IPC_" },       { "  x  y. ", "x y" },        { "...", "_" },
+        { "]\n[%U\\", "____U_" }, { "\xff\xc2\x9b", "__" },
+    };
+    char name[SHARE_NAME_BYTES], folder[256] = "";
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        share_name_choose(names[i][0], taken, name);
+        assert_string_equal(name, names[i][1]);
+    }
+    for (size_t len = 0; len + 3 < sizeof(folder); len += 3)
+        memcpy(folder + len, "€", sizeof("€"));
+    share_name_choose(folder, taken, name);
+    assert_int_equal(strlen(name), 54);
+}
+
+static void a_share_is_found_by_its_whole_path(void **state)
+{
+    char name[SHARE_NAME_BYTES], *text = NULL;
+    size_t len;
+    FILE *out = open_memstream(&text, &len);
+
+    (void)state;
+    share_print(&(struct share){ "long", "/v/12", "/s/12", " carl", "", true }, out);
+    share_print(&(struct share){ "short", "/v/1", "/s/1", " carl", " carl", false }, out);
+    assert_int_equal(fclose(out), 0);
+    assert_true(share_name_find(text, "/v/1", name));
+    assert_string_equal(name, "short");
+    assert_true(share_name_find(text, "/v/12", name));
+    assert_string_equal(name, "long");
+    assert_false(share_name_find(text, "/v", name));
+    free(text);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_name_is_plain_and_merges_with_no_other_section),
+        cmocka_unit_test(a_share_is_found_by_its_whole_path),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
