@@ -4,6 +4,7 @@
 #include "common/cluster/json.h"
 #include "fs/admin/disks/offer.h"
 #include "fs/admin/host/program.h"
+#include "fs/admin/people/request.h"
 #include "fs/admin/standalone/settings.h"
 #include "fs/mount/point/mount_unit.h"
 #include "fs/web/process/web_helper.h"
@@ -162,6 +163,8 @@ int web_action_run(const char *mountpoint, const struct helper_request *request,
         vs_json_set(*ret, "disks", disk_offer_mounted());
         vs_json_set(*ret, "hosts", own_hosts());
         return 0;
+    case HELPER_PEOPLE:
+        return people_request_run(mountpoint, payload, *ret, why);
     case HELPER_NODE_REMOVE:
         return change_node(mountpoint, "remove", request, *ret, why);
     case HELPER_NODE_ACKNOWLEDGE:
