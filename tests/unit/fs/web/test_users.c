@@ -70,6 +70,8 @@ static void every_line_is_a_user_or_the_key(void **state)
         "links 00\n",
         "user anna watch scrypt 4 1 1 " SALT " " HASH "\n",
         KEY KEY,
+        KEY "person anna\n",
+        KEY "user anna administer scrypt 4 1 1 " SALT " " HASH "\nperson anna\n",
         KEY "user anna watch scrypt 4 1 1 " SALT "\n",
         KEY "user anna watch scrypt 4 1 1 " SALT " " HASH " more\n",
         KEY "user anna watch scrypt 4 1 1 " SALT " " SALT "\n",
