@@ -1,6 +1,7 @@
 /* restore_folder: sends each setting to the mount. */
 #include "fs/admin/copy/restore_folder.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/copy/restore.h"
 #include "fs/mount/folders/setting.h"
 #include <string.h>
 #include <sys/stat.h>
@@ -20,6 +21,12 @@ static bool set_on_folder(const struct copy *c, int fd, const char *name, const 
     return cli_command_ask(c->library.mount, request, NULL) == 0;
 }
 
+/* In a library that is in use, a grant may have been revoked since, or the folder be a copy. */
+static bool may_restore_grants(const struct copy *c)
+{
+    return c->target.is_empty && c->target.was_mirrored && restore_folder(c)[0] == '\0';
+}
+
 void restore_folder_settings(struct copy *c, const struct copy_entry *e, int fd,
                              const struct vs_json *wanted, bool is_new)
 {
@@ -28,7 +35,8 @@ void restore_folder_settings(struct copy *c, const struct copy_entry *e, int fd,
     for (enum folder_key key = 0; key < FOLDER_KEYS; key++) {
         const char *name = folder_settings[key].name;
         const char *value = vs_json_get_text(wanted, name), *now = vs_json_get_text(present, name);
-        const bool may_set = is_new && now == NULL;
+        const bool may_set =
+            is_new && now == NULL && (key != FOLDER_GRANTS || may_restore_grants(c));
         char text[VS_WHY_BYTES];
 
         if (value == NULL || (now != NULL && strcmp(now, value) == 0))

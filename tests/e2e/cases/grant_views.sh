@@ -8,7 +8,7 @@ need_root "it acts as other users"
 
 as() { setpriv --reuid "$1" --regid video --clear-groups -- "${@:2}"; } # as Samba's `force group` does
 names() { find "$1/" -mindepth 1 -printf '%P\n' | sort | xargs; }
-granted() { control '{"command":"folders"}' | jq -r '[.folders[] | select(.grants) | .path] | sort | join(" ")'; }
+granted() { control '{"command":"folders"}' | jq -r '[.folders[] | select(.grants) | .path | if . == "" then "." else . end] | sort | join(" ")'; }
 
 set_clock 0
 mount_with_clock
@@ -129,3 +129,17 @@ grant Done write:games
 rm -r "$MNT/Done"
 vs trash restore "$MNT/Done" >/dev/null
 equal "grants after a restore" "$(cat "$MNT/Done/Raw/cut"):$(granted):$(as games ls "$person")" newer::
+
+# A mirror may be older than a revocation, so only a library that is restored as a whole gets its grants.
+grant Done write:games
+grant . read:man
+mkdir "$WORK/usb"
+vs mirror "$MNT" "$WORK/usb" >/dev/null
+rm -r "$MNT/Done"
+vs mirror --restore "$WORK/usb" "$MNT" >"$WORK/said" || :
+equal "grants after the restore of a folder" "$(cat "$MNT/Done/Raw/cut"):$(granted)" newer:.
+vs_umount
+DATA=$CASE_DIR/new
+vs_mount
+vs mirror --restore "$WORK/usb" "$MNT" >/dev/null
+equal "grants after the restore of the library" "$(granted)" ". Done"

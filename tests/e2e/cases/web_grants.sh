@@ -67,7 +67,7 @@ is_confined() {
         "/api/move?path=$own/New/a.txt&to=$own/Made/b.txt" "/api/delete?path=$own/Made"
     equal "restoring" "$(restore "path=$own/Made") $(get "/file?path=$own/Made/b.txt")" "$own/Made $own/Made/b.txt two"
     responds 200 POST "/api/delete?path=$own/"{Made,New}
-    who=man
+    who="man"
     equal "the reader's top" "$(names /api/list) / $(names "/api/search?q=mp4") / $(names /api/trash)" "Stock / Stock/sea.mp4 / "
     responds 404 GET "/file?path=$own/Raw/cut.mp4"
     refute grep -a secret "$WORK/responses"

@@ -18,6 +18,7 @@ for name in a b c d e; do new_disk $name; done
 nas_install nas
 nas_setup --disk=/dev/disk/by-id/{a,b,c,d,e} --user anna --password-file /case/password --alert-url-file /case/url
 cp "$(make_video mp4 small)" "$WORK/cut.mp4"
+# shellcheck disable=SC2016  # a script for the machine
 nas sh -ec 'cd /mnt/videos; umask 002
     mkdir -p "Clients/<b>Acme" Clients/secret Stock
     for name in Clients/secret/secret-cut Stock/sea; do cp /case/cut.mp4 $name.mp4; done
