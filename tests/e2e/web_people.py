@@ -9,8 +9,8 @@ import sys
 
 from browser import Browser
 from web_check import check, check_readable
-from web_forms import (DELETE, ENTER, ESCAPE, F2, TAB, confirm, form_closes, form_opens, form_succeeds, press, screen, select,
-                       shows, sign_out)
+from web_forms import (DELETE, ENTER, ESCAPE, F2, TAB, confirm, form_closes, form_opens, form_succeeds, press, screen,
+                       select, shows, sign_out)
 
 URL, ACME = sys.argv[1], "<b>Acme"
 TOP_FORM = "dialog.form:last-of-type"
@@ -27,8 +27,8 @@ def go(b, place):
 
 
 def lists(b, *names):
-    b.wait("return JSON.stringify([...document.querySelectorAll('#entries > li')].map((e) => decodeURIComponent(e.dataset.path))"
-           ".sort()) === JSON.stringify(arguments[0])", sorted(names))
+    b.wait("return JSON.stringify([...document.querySelectorAll('#entries > li')]"
+           ".map((e) => decodeURIComponent(e.dataset.path)).sort()) === JSON.stringify(arguments[0])", sorted(names))
     check("a name outside the grants", "", "secret" not in b.run("return document.body.textContent"))
 
 
@@ -46,8 +46,8 @@ def fetch(b, url, method="GET"):
 def choose_folder(b, *names):
     press(b, "#add-grant")
     for name in names:
-        b.wait("const e = [...document.querySelectorAll('.folders button')].find((e) => e.textContent === arguments[0]);"
-               "e?.click(); return Boolean(e)", name)
+        b.wait("const e = [...document.querySelectorAll('.folders button')]"
+               ".find((e) => e.textContent === arguments[0]); e?.click(); return Boolean(e)", name)
     press(b, f"{TOP_FORM} [type=submit]")
     shows(b, ".grants", "/".join(names))
 
@@ -166,7 +166,8 @@ def remove(admin):
         lists(b, ACME, "Stock")
         go(b, "recent")
         lists(b, f"{ACME}/final.mp4", "Stock/sea.mp4")
-        link = b.run("return fetch('/api/stream-link?path=Stock/sea.mp4', {method: 'POST'}).then((r) => r.json())")["link"]
+        link = b.run("return fetch('/api/stream-link?path=Stock/sea.mp4', {method: 'POST'})"
+                     ".then((r) => r.json())")["link"]
         check("the link", link, fetch(b, link, "HEAD") == 200)
         press(admin, '[aria-label="Remove carl"]')
         form_opens(admin, "Remove carl?")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -25,6 +25,7 @@
 # runs.tar.xz is a data directory that was rolled back, and whose nodes have both histories; its manifest is the tree after the merge.
 # locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
+# grants.tar.xz is a data directory with grants, and in it a file of web users with a person.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
 # Run it as root.
@@ -212,6 +213,19 @@ make_acls() {
     await "$PATIENCE_S" stores_have_all
     vs_kill9
     pack acls
+}
+
+make_grants() {
+    . "$ROOT/tests/e2e/grant_lib.sh"
+    vs_mount
+    mkdir -p "$MNT"/{Clients/Acme,Stock}
+    grant Clients/Acme write:games
+    grant Stock read:games read:man
+    vs_umount
+    vs web-user add games --role upload --web-users "$DATA/web-users" <<<'correct horse'
+    printf 'unix games games\nperson games\n' >>"$DATA/web-users"
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - grants | xz -9 >"$OUT/grants.tar.xz"
 }
 
 make_renumbered() {
@@ -479,7 +493,7 @@ make_damaged() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

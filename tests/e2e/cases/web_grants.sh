@@ -149,6 +149,8 @@ mv "$MNT/Done/Raw" "$clients"
 responds 404 GET "/file?path=Done/Raw/cut.mp4&view=v"
 who=stranger responds 404 GET "$linked"
 mv "$clients/Raw" "$MNT/Done"
+grant Stock write:games
+responds 200 POST "/api/move?path="{"Done/Raw&to=Stock/Raw","Stock/Raw&to=Done/Raw"} # between two grants
 grant Stock read:man
 who=stranger responds 404 GET "$stream"
 equal "after a revocation" "$(names /api/list) $(names "/api/search?q=sea&cached=1")" "Done "
