@@ -30,7 +30,7 @@ void web_rig_start(struct web_rig *r, const struct http_route *routes, unsigned 
     r->web.mountpoint = r->dir;
     r->web.device = st.st_dev;
     must(vs_exec_start(&r->web.exec, "web", 2) == 0, "threads");
-    catalog_init(&r->web.catalog);
+    catalogs_init(&r->web.catalogs);
     handles_start(&r->web.handles, r->web.exec);
     must(http_server_start(&r->server, &config, why) == 0, why);
     r->port = http_server_port(r->server);
@@ -48,7 +48,7 @@ void web_rig_stop(struct web_rig *r)
     web_rig_wait(r);
     handles_stop(&r->web.handles);
     vs_exec_stop(r->web.exec);
-    catalog_close(&r->web.catalog);
+    catalog_close(&r->web.catalogs.library);
     temp_dir_remove(r->dir);
 }
 
