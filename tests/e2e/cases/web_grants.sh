@@ -156,6 +156,16 @@ who=stranger responds 404 GET "$stream"
 equal "after a revocation" "$(names /api/list) $(names "/api/search?q=sea&cached=1")" "Done "
 grant Stock read:games read:man
 
+# ---- a grant of the whole library ----
+
+grant . write:man
+who="man"
+responds 200 POST "/api/delete?path=Library/Stock/sea.mp4"
+equal "restoring below the top" "$(restore path=Library/Stock/sea.mp4)" Library/Stock/sea.mp4
+responds 404 GET "/api/list?path=Library/"{inbox,.vstack}
+grant .
+who=games
+
 # ---- a removed person, and a new one of that name ----
 
 who=stranger responds 200 GET "$linked" "$stream"
