@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/restore_owners.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/trash.h"
@@ -273,6 +274,8 @@ static int copy_scanned(struct command *m)
         code = restore_check_target(c, a->yes || a->dry_run);
     if (code == 0 && !a->only_damaged)
         code = check_before_start(m);
+    if (code == 0 && c->is_restore && !a->only_damaged)
+        code = restore_owners(c, a->dry_run);
     has_started = code == 0 && !a->dry_run;
     if (code == 0 && c->is_restore)
         code = restore_repair(c, a->dry_run);

@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/restore.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -54,7 +55,7 @@ static int prepare(struct copy *c, const struct copy_entry *dir, unsigned destin
     enum copy_event event;
     const char *obstacle;
 
-    if (source < 0 || fstat(source, &theirs) < 0)
+    if (source < 0 || mirror_owners_stat(source, &theirs) < 0)
         return fail(source < 0 ? source : -errno, why, dir);
     if (fd == -ENOENT && parent >= 0) {
         const int r = create(c, dir, source, &theirs, parent, name);
@@ -135,7 +136,7 @@ static int finish(struct copy *c, struct copy_entry *dir, unsigned destination,
     if (fd < 0)
         return 0;
     source = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
-    if (source < 0 || fstat(source, &st) < 0)
+    if (source < 0 || mirror_owners_stat(source, &st) < 0)
         return vs_explain(-EIO, why, "it can no longer be read");
     while (first->earlier != NULL && S_ISDIR(first->earlier->mode))
         first = first->earlier;

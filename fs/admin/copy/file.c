@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "common/base/sha.h"
 #include "common/os/text_file.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/portable.h"
 #include "fs/admin/copy/rules.h"
 #include "fs/mount/report/safe.h"
@@ -59,7 +60,7 @@ int copy_open(int dir, const char *name, struct stat *ret)
     char path[COPY_FD_PATH_BYTES];
     int fd;
 
-    if (handle < 0 || fstat(handle, ret) < 0)
+    if (handle < 0 || mirror_owners_stat(handle, ret) < 0)
         return -errno;
     fd = S_ISREG(ret->st_mode) || S_ISDIR(ret->st_mode)
              ? open(copy_fd_path(handle, path), O_RDONLY | O_CLOEXEC)
@@ -94,6 +95,8 @@ static ssize_t xattr_get(int fd, const char *name, void *value)
     char path[COPY_FD_PATH_BYTES];
     const ssize_t len = getxattr(copy_fd_path(fd, path), name, value, value ? XATTR_SIZE_MAX : 0);
 
+    if (len > 0 && value != NULL)
+        mirror_owners_map_xattr(fd, name, value, (size_t)len);
     return len >= 0 ? len : errno == EOPNOTSUPP ? -ENODATA : -errno;
 }
 

@@ -1,6 +1,7 @@
 /* mirror_settings: see the header. */
 #include "fs/admin/copy/mirror_settings.h"
 #include "common/base/cleanup.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -86,6 +87,8 @@ int mirror_settings_save_library(int source, const char *folder, int root, int s
     vs_json_set_text(settings, "folder", folder);
     text = vs_json_print(settings, false);
     r = text != NULL ? update_text(root, SETTINGS_OF_MIRROR, text) : -ENOMEM;
+    if (r == 0)
+        r = mirror_owners_save(state);
     if (r == 0 && folder[0] == '\0')
         r = save_inbox(source, state);
     return r;

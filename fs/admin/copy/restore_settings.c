@@ -3,6 +3,7 @@
  * A setting that may protect less, such as the policy `off` or any redundancy scheme, is applied
  * only to what the restore has made. */
 #include "common/base/cleanup.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/copy/restore_folder.h"
@@ -163,7 +164,7 @@ static void apply_inbox(const struct comparison *s)
     char value[64], why[VS_WHY_BYTES] = KEEPS_OWN;
     struct stat st;
 
-    if (saved < 0 || fstat(saved, &st) < 0 || copy_attributes_match(saved, &st, inbox))
+    if (saved < 0 || mirror_owners_stat(saved, &st) < 0 || copy_attributes_match(saved, &st, inbox))
         return;
     if (s->c->target.is_empty && copy_attributes(saved, &st, inbox, why) == 0)
         return;

@@ -1,5 +1,6 @@
 /* restore_target: compares the target of a restore with the directory that was mirrored. */
 #include "common/base/cleanup.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/mirror_rules.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
@@ -44,7 +45,7 @@ static int find_narrowed_mode(const struct copy *c, mode_t *ret)
         !copy_acl_is_missing(mirror, target) && !copy_acl_is_missing(target, mirror);
     struct stat theirs, ours;
 
-    if (fstat(mirror, &theirs) < 0 || fstat(target, &ours) < 0)
+    if (mirror_owners_stat(mirror, &theirs) < 0 || fstat(target, &ours) < 0)
         return -errno;
     *ret = mirror_narrowed_mode(&theirs, &ours, has_same_acl);
     return *ret != ours.st_mode;
@@ -91,7 +92,7 @@ int restore_top_permissions(const struct copy *c)
     int r;
 
     if (c->target.is_empty && stands_for_mirror) {
-        if (fstat(from->fd, &theirs) < 0)
+        if (mirror_owners_stat(from->fd, &theirs) < 0)
             return cli_fail("%s: %s", from->path, strerror(errno));
         if (copy_attributes(from->fd, &theirs, to->fd, why) < 0)
             return cli_fail("%s: %s; run this as root", from->path, why);

@@ -30,13 +30,7 @@ static int check_password(struct household *h, const char *password)
     return 0;
 }
 
-static bool is_within(const char *path, const char *top_folder)
-{
-    const size_t len = strlen(top_folder);
-
-    return strncmp(path, top_folder, len) == 0 && (path[len] == '\0' || path[len] == '/');
-}
-
+/* The mount refuses what is no directory, or is in the inbox. */
 static int check_folders(struct household *h, const struct person_request *request)
 {
     char path[PATH_MAX];
@@ -44,9 +38,6 @@ static int check_folders(struct household *h, const struct person_request *reque
     for (unsigned i = 0; i < request->folder_count; i++) {
         if (grants_folder_path(h->mountpoint, request->folders[i].inode, path, h->why) < 0)
             return -EINVAL;
-        if (is_within(path, "inbox") || is_within(path, ".vstack"))
-            return household_fail(h, "%.300s cannot be granted; choose a folder of the library",
-                                  path);
         for (unsigned k = 0; k < i; k++)
             if (request->folders[k].inode == request->folders[i].inode)
                 return household_fail(h, "%.300s is named twice", path);
