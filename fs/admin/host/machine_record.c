@@ -9,15 +9,10 @@
 #include "fs/mount/start/path.h"
 #include "fs/web/users.h"
 #include <glob.h>
-#include <grp.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 
 #define PLAIN_LETTERS CLUSTER_ID_LETTERS "/._+-:=,%@[]"
-#define ACCOUNTS_MAX  200 /* of each kind; the record has to fit into an attribute */
-#define MEMBERS_MAX   800 /* of all groups */
-#define NOBODY_ID     65534
 #define CALENDAR_KEY  "OnCalendar="
 
 bool machine_record_is_plain(const char *word)
@@ -140,80 +135,6 @@ static struct vs_json *mirrors_list(void)
     return list;
 }
 
-/* ---- the accounts; those of a directory service keep their ids anyway ---- */
-
-static struct vs_json *account_make(const char *name, uint32_t id)
-{
-    struct vs_json *j = vs_json_object();
-
-    vs_json_set_text(j, "name", name);
-    vs_json_set_u64(j, "id", id);
-    return j;
-}
-
-static bool is_recorded(const struct vs_json *list, const char *name, uint32_t id)
-{
-    const bool has_space = vs_json_count(list) < ACCOUNTS_MAX || strcmp(name, MACHINE_GROUP) == 0;
-
-    return id != 0 && id != NOBODY_ID && has_space && machine_record_is_plain(name);
-}
-
-static struct vs_json *unix_groups_list(void)
-{
-    FILE *file = fopen("/etc/group", "re");
-    struct vs_json *list = vs_json_array();
-    char texts[UNIT_CONF_BYTES_MAX];
-    struct group group, *found;
-    unsigned member_count = 0;
-
-    while (file != NULL && fgetgrent_r(file, &group, texts, sizeof(texts), &found) == 0) {
-        struct vs_json *j, *members;
-
-        if (!is_recorded(list, group.gr_name, group.gr_gid))
-            continue;
-        j = account_make(group.gr_name, group.gr_gid);
-        members = vs_json_array();
-        for (char **name = group.gr_mem; *name != NULL && member_count++ < MEMBERS_MAX; name++)
-            vs_json_add_text(members, *name);
-        vs_json_set(j, "members", members);
-        vs_json_add(list, j);
-    }
-    if (file != NULL)
-        fclose(file);
-    return list;
-}
-
-static void primary_group_add(struct vs_json *user, const struct vs_json *groups, uint32_t gid)
-{
-    for (const struct vs_json *g = vs_json_first(groups); g != NULL; g = vs_json_next(g)) {
-        uint64_t id;
-
-        if (vs_json_get_u64(g, "id", &id) == 0 && id == gid)
-            vs_json_set_text(user, "group", vs_json_get_text(g, "name"));
-    }
-}
-
-static struct vs_json *unix_users_list(const struct vs_json *groups)
-{
-    FILE *file = fopen("/etc/passwd", "re");
-    struct vs_json *list = vs_json_array();
-    char texts[UNIT_VALUE_BYTES];
-    struct passwd user, *found;
-
-    while (file != NULL && fgetpwent_r(file, &user, texts, sizeof(texts), &found) == 0) {
-        struct vs_json *j;
-
-        if (!is_recorded(list, user.pw_name, user.pw_uid))
-            continue;
-        j = account_make(user.pw_name, user.pw_uid);
-        primary_group_add(j, groups, user.pw_gid);
-        vs_json_add(list, j);
-    }
-    if (file != NULL)
-        fclose(file);
-    return list;
-}
-
 /* ---- the record ---- */
 
 /* Setup writes an unedited file itself, as its version then has it. */
@@ -245,7 +166,7 @@ struct vs_json *machine_record_make(const char *data)
 {
     char conf[MACHINE_PATH_BYTES], value[UNIT_VALUE_BYTES], users[USERS_PATH_BYTES];
     char why[VS_WHY_BYTES];
-    struct vs_json *j, *options, *groups;
+    struct vs_json *j, *options;
 
     machine_config_path(conf, "mount.conf");
     if (!unit_setting(conf, "DATA", value) || !data_path_same(value, data))
@@ -268,9 +189,7 @@ struct vs_json *machine_record_make(const char *data)
     copy_setting(j, "mirror_hour", conf, "MIRROR_HOUR");
     vs_json_set(j, "mirrors", mirrors_list());
     vs_json_set(j, "web_users", users_list(users));
-    groups = unix_groups_list();
-    vs_json_set(j, "users", unix_users_list(groups));
-    vs_json_set(j, "groups", groups);
+    account_list_add(j);
     share_add(j);
     return j;
 }

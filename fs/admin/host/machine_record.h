@@ -8,13 +8,13 @@
 #define VS_FS_ADMIN_HOST_MACHINE_RECORD_H
 
 #include "common/base/json.h"
+#include "fs/admin/support/account_list.h"
 
 #define MACHINE_RECORD_XATTR     "user.vstack.machine" /* of the root */
 #define MACHINE_RECORD_FILE      "former-machine.json" /* in the data directory */
 #define MACHINE_RECORD_BYTES_MAX (128u << 10)          /* of that file */
-#define MACHINE_GROUP            "media" /* Its members may write to a library from setup. */
-#define MACHINE_PEOPLE_GROUP     "vstack-people" /* fs/admin/people/account.h */
-#define MACHINE_SHARED_MODE      02775           /* of the top of such a library */
+#define MACHINE_PEOPLE_GROUP     "vstack-people"       /* fs/admin/people/account.h */
+#define MACHINE_SHARED_MODE      02775                 /* of the top of such a library */
 
 /* Return the record, or NULL if mount.conf is not about this data directory, or if the mount would
  * refuse its options. */

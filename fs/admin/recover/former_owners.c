@@ -20,19 +20,11 @@ struct survey {
 static uint32_t mark_id(void *arg, enum id_kind kind, uint32_t id)
 {
     struct survey *s = arg;
-    size_t i = 0;
 
     if (id == s->last_id[kind])
         return id;
     s->last_id[kind] = id;
-    for (const struct vs_json *account = vs_json_first(vs_json_get(s->record, id_kind_key(kind)));
-         account != NULL; account = vs_json_next(account), i++) {
-        uint64_t recorded;
-
-        if (vs_json_get_u64(account, "id", &recorded) == 0 && recorded == id &&
-            vs_json_get(account, "has_files") == NULL)
-            vs_json_set_bool(vs_json_edit(s->record, id_kind_key(kind), i), "has_files", true);
-    }
+    account_list_mark(s->record, kind, id);
     return id;
 }
 

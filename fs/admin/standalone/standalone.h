@@ -21,4 +21,10 @@ int standalone_setup(const struct cli_args *a);
  * are none, this machine was not set up that way, or the caller is not root. */
 bool standalone_find_differences(char ret[STANDALONE_NAMES_BYTES]);
 
+/* Create the missing accounts that have files in `record` (fs/admin/support/account_list.h), and
+ * fill in the ids that differ now. Nobody joins a group. Each change is named on standard error. */
+struct renumbering;
+int standalone_restore_owners(struct vs_json *record, bool is_dry_run, struct renumbering *ret,
+                              char why[VS_WHY_BYTES]);
+
 #endif

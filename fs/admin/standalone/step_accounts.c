@@ -298,17 +298,10 @@ static int add_members(struct standalone *s)
     return 0;
 }
 
-/* The mount ignores a repeated request, which it knows by the recovery's id. */
-static int request_renumbering(struct standalone *s)
+static int map_ids(struct standalone *s, struct renumbering *ret)
 {
-    struct renumbering n = { .trash_end = 0 };
-    VS_AUTO_FREE char *text = NULL;
-    char path[MACHINE_PATH_BYTES];
-
-    if (vs_id_from_text(former_word(s->former, "recovery"), &n.recovery) < 0)
-        return standalone_fail(s, "%s/" MACHINE_RECORD_FILE " is damaged", s->data);
     for (enum id_kind kind = 0; kind < ID_KINDS; kind++) {
-        struct id_map *map = &n.maps[kind];
+        struct id_map *map = &ret->maps[kind];
 
         FOR_EACH (account, s->former, id_kind_key(kind)) {
             if (!is_renumbered(kind, account))
@@ -321,6 +314,20 @@ static int request_renumbering(struct standalone *s)
                 (struct id_pair){ former_id(account), present_id(kind, name_of(account)) };
         }
     }
+    return 0;
+}
+
+/* The mount ignores a repeated request, which it knows by the recovery's id. */
+static int request_renumbering(struct standalone *s)
+{
+    struct renumbering n = { .trash_end = 0 };
+    VS_AUTO_FREE char *text = NULL;
+    char path[MACHINE_PATH_BYTES];
+
+    if (vs_id_from_text(former_word(s->former, "recovery"), &n.recovery) < 0)
+        return standalone_fail(s, "%s/" MACHINE_RECORD_FILE " is damaged", s->data);
+    if (map_ids(s, &n) < 0)
+        return -EINVAL;
     text = renumbering_print(&n);
     if (text == NULL)
         return standalone_fail(s, "out of memory");
@@ -329,13 +336,18 @@ static int request_renumbering(struct standalone *s)
 }
 
 /* Accounts that keep their ids come first, so that no new id takes one of those. */
-static int accounts_prepare(struct standalone *s)
+static int create_all_accounts(struct standalone *s)
 {
     if (create_accounts(s, ID_GROUP, false) < 0 || create_accounts(s, ID_GROUP, true) < 0)
         return -EIO;
     if (create_accounts(s, ID_USER, false) < 0 || create_accounts(s, ID_USER, true) < 0)
         return -EIO;
-    if (add_members(s) < 0)
+    return 0;
+}
+
+static int accounts_prepare(struct standalone *s)
+{
+    if (create_all_accounts(s) < 0 || add_members(s) < 0)
         return -EIO;
     return accounts_need_renumbering(s) ? request_renumbering(s) : 0;
 }
@@ -355,3 +367,40 @@ const struct step step_accounts = { .name = "accounts",
                                     .print_plan = accounts_print_plan,
                                     .prepare = accounts_prepare,
                                     .apply = accounts_apply };
+
+/* ---- the owners of a mirror's files ---- */
+
+static void print_owner(enum id_kind kind, const struct vs_json *account)
+{
+    const char *name = name_of(account), *noun = kind_names[kind];
+
+    if (present_id(kind, name) == ID_NONE)
+        fprintf(stderr, "The %s %s is created%s.\n", noun, name,
+                kind == ID_USER ? ", without a login or a password" : "");
+    if (is_renumbered(kind, account))
+        fprintf(stderr, "The files of the %s %s get its id on this machine, not %u.\n", noun, name,
+                former_id(account));
+}
+
+/* Who was removed from a group since the mirror's last run must not join it again. */
+int standalone_restore_owners(struct vs_json *record, bool is_dry_run, struct renumbering *ret,
+                              char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE struct standalone *s = calloc(1, sizeof(*s));
+    VS_AUTO_FD int lock = machine_lock(why);
+
+    if (lock < 0)
+        return lock;
+    if (s == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    for (size_t i = 0; i < vs_json_count(vs_json_get(record, "groups")); i++)
+        vs_json_set(vs_json_edit(record, "groups", i), "members", vs_json_array());
+    s->former = record;
+    for (enum id_kind kind = 0; kind < ID_KINDS; kind++)
+        FOR_EACH (account, record, id_kind_key(kind))
+            if (is_wanted(s, kind, account))
+                print_owner(kind, account);
+    if (is_dry_run || (create_all_accounts(s) == 0 && map_ids(s, ret) == 0))
+        return 0;
+    return vs_explain(-EIO, why, "%s", s->why);
+}
