@@ -26,7 +26,7 @@ static bool is_in_subfolder(const char *top)
 static int find_folder(const struct household *h, const char *given, uint64_t *ret_inode)
 {
     VS_AUTO_FREE char *top = realpath(h->mountpoint, NULL), *real = NULL;
-    char path[2 * CLI_PATH_BYTES];
+    char path[2 * CLI_PATH_BYTES], control[2 * CLI_PATH_BYTES];
     struct stat st, library;
 
     if (top == NULL || stat(top, &library) < 0)
@@ -45,8 +45,8 @@ static int find_folder(const struct household *h, const char *given, uint64_t *r
         return cli_fail("%s: %s", path, strerror(errno));
     if (!S_ISDIR(st.st_mode) || st.st_dev != library.st_dev)
         return cli_fail("%s is no folder of the library in %s", path, top);
-    snprintf(path, sizeof(path), "%s/.vstack", top);
-    if (mount_table_is_below(real, path))
+    snprintf(control, sizeof(control), "%s/.vstack", top);
+    if (mount_table_is_below(real, control))
         return cli_fail("%s cannot be granted; choose a folder of the library", real);
     *ret_inode = st.st_ino;
     return 0;

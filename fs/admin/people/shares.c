@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define HEADING         "# vstackfs user writes this file from the grants, and overwrites any edit.\n"
+#define HEADING         "# vstackfs user rewrites this file from the grants; do not edit it.\n"
 #define TOP_NAME        "Library"
 #define NAME_LIST_BYTES (USERS_MAX * GRANT_NAME_BYTES + 1)
 
