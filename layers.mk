@@ -22,6 +22,9 @@ ROOMS += fs/admin/machines
 # The setup of a single machine: its questions, its plan, and a step for each part
 ROOMS += fs/admin/standalone
 
+# People: their Unix accounts and Samba shares, which follow from the grants of folders
+ROOMS += fs/admin/people
+
 # The machine's physical disks: listing them, formatting blank ones, and mounting them
 ROOMS += fs/admin/disks
 
@@ -90,6 +93,9 @@ ROOMS += fs/mount/jobs
 
 # Keeping the trash: expiry, space, holds and their alarms, and the points of snapshots
 ROOMS += fs/mount/trash/keeper
+
+# The settings of folders, and the usage of those with a limit
+ROOMS += fs/mount/folders
 
 # The snapshots and the log of the metadata on the nodes
 ROOMS += fs/mount/metadata_log

@@ -3,8 +3,10 @@
  * A setting that may protect less, such as the policy `off` or any redundancy scheme, is applied
  * only to what the restore has made. */
 #include "common/base/cleanup.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
+#include "fs/admin/copy/restore_folder.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/mount/report/xattrs.h"
 #include "meta/model/trash_subtree.h"
@@ -71,6 +73,7 @@ static void apply_own(const struct comparison *s, int fd, bool is_new, bool may_
         value_to_apply(s, "trash", "trash policy", is_new || (is_hold && may_hold));
     const char *scheme = value_to_apply(s, "redundancy", "redundancy", is_new);
 
+    restore_folder_settings(s->c, s->entry, fd, s->wanted, is_new);
     if (policy != NULL && !set_policy(s, policy))
         report_left_out(s, "trash policy", policy, REFUSED);
     if (scheme != NULL && fsetxattr(fd, XATTRS_REDUNDANCY, scheme, strlen(scheme), 0) < 0)
@@ -161,7 +164,7 @@ static void apply_inbox(const struct comparison *s)
     char value[64], why[VS_WHY_BYTES] = KEEPS_OWN;
     struct stat st;
 
-    if (saved < 0 || fstat(saved, &st) < 0 || copy_attributes_match(saved, &st, inbox))
+    if (saved < 0 || mirror_owners_stat(saved, &st) < 0 || copy_attributes_match(saved, &st, inbox))
         return;
     if (s->c->target.is_empty && copy_attributes(saved, &st, inbox, why) == 0)
         return;

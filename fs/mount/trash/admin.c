@@ -204,7 +204,7 @@ int trash_admin_policy(struct plan *p, struct vs_json *response, char *why)
         return r;
     vs_json_set_text(response, "policy",
                      trash_policy_text(r > 0 ? (enum trash_policy)r : TRASH_POLICY_AUTO));
-    if (r > 0)
+    if (r > 0 && p->grant == NULL)
         vs_json_set_bytes(response, "policy_set_on", (const uint8_t *)at.path, at.path_len);
     return 0;
 }
