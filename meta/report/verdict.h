@@ -100,6 +100,8 @@ struct verdict_facts {
     const char *lost_files_mirror; /* the id of the one that has most of the lost files */
     uint64_t lost_files_mirrored;
 
+    const struct vs_json *full_folders; /* an array; see fs/mount/report/control_folder.h */
+
     /* ---- the chunks ---- */
     enum verdict_count count;
     uint64_t chunks_degraded, chunks_lost;

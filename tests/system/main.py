@@ -22,6 +22,8 @@ Needs root. See docs/TESTING.md.
 #   made, from a disk or a second library. Runs and restores are killed, and DEST is changed. (`--groups mirrors`)
 # - `undo --damaged` reverts only the files with an alarm, and a mirror repairs a library that has lost three disks. A
 #   fixed sequence gives each command a wrong operand, kills it, and runs it twice.
+# - The usage of a folder with a limit is the sum that find computes, and writes stop exactly there.
+#   (`--groups limits`)
 # - A repack changes nothing that a program can see. Files are written in pieces, and other steps meet their repack.
 #   (`--groups downloads`)
 # - Modes and ACLs are inherited as acl(5) describes, and survive the trash, snapshots, recovery, `import`, `export` and

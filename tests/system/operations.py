@@ -10,6 +10,7 @@ import copy_operations as copies
 import damage_operations as damage
 import disk_operations as disks
 import file_operations as files
+import folder_operations as folders
 import fork_operations as forks
 import inbox_operations as inbox
 import lock_operations as locks
@@ -107,6 +108,8 @@ TABLE = [
     (forks.fork_histories, 'forks', 2),
     (files.download, 'downloads', 6),
     (files.await_repack, 'downloads', 2),
+    (folders.set_limit, 'limits', 6),
+    (folders.fill_folder, 'limits', 3),
 ]
 BY_NAME = {function.__name__: function for function, _, _ in TABLE}
 ACL_NAMES = {function.__name__ for function, group, _ in TABLE if group == 'acls'}
@@ -118,8 +121,10 @@ SEVENTH_GROUPS = ('rollback',)
 TWELFTH_GROUPS = ('mirrors', 'holds')
 SLOW_GROUPS = ('downloads',)  # These wait for a timer, so only every 24th seed has them.
 FORK_GROUPS = ('forks',)
+REQUESTED_GROUPS = ('limits',)  # only with --groups
 SAMPLED_GROUPS = [group for group in GROUPS if group not in
-                  THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS + SLOW_GROUPS + FORK_GROUPS]
+                  THIRD_GROUPS + SIXTH_GROUPS + SEVENTH_GROUPS + TWELFTH_GROUPS + SLOW_GROUPS + FORK_GROUPS +
+                  REQUESTED_GROUPS]
 
 
 def sequence(seed, length, groups=(), without=()):

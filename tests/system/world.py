@@ -5,6 +5,7 @@ import json
 import os
 import random
 import stat
+import subprocess
 import time
 import zlib
 
@@ -51,7 +52,7 @@ class World:
         self.loose = {}  # path: content, of the files in the inbox and of those that it has published
         self.metadata_copies = {}  # path: the directories that it has copies of; the oldest comes first
         self.timers = []
-        self.has_single_parity = False
+        self.has_single_parity = self.has_limits = False
         self.dead_replica = None
         self.has_crashed = False
         self.checks = self.checked_day = 0
@@ -249,6 +250,18 @@ class World:
         model.known_permissions.update(model.permissions.values())
         model.expected_permissions, model.returns_to_past = {}, False
 
+    def find_sum(self, folder):
+        command = ['find', self.path(folder), '-type', 'f', '-printf', '%s\n']
+        return sum(map(int, subprocess.run(command, capture_output=True, check=True).stdout.split()))
+
+    def check_usage(self):
+        """The usage of a folder with a limit is the sum that find computes."""
+        if not self.has_limits or (self.machine.is_cluster and self.writers):  # Another mount may have their bytes.
+            return
+        for folder in json.loads(self.despite_timeouts(lambda: self.machine.on_mount('folder', '--json'))):
+            if 'limit' in folder and folder['used_bytes'] != (found := self.find_sum(folder['path'])):
+                raise Violation('the usage of a folder has drifted', f'{folder}, but find has {found}')
+
     def check_copied_permissions(self, path, copy):
         if self.has_acls and (found := read_permissions(copy)) != self.model.permissions[path]:
             raise Violation('a copy has another mode or ACL', f'{copy} has {found}, not {self.model.permissions[path]}')
@@ -296,6 +309,7 @@ class World:
                                if os.path.isdir(self.path(top)) and os.stat(self.path(top)).st_ino == ino}
         self.check_versions()
         self.check_permissions()
+        self.check_usage()
         self.check_snapshots()
         if used := self.machine.used_mount_points():
             raise Violation('a node was created on the mount point of a missing disk', used[0])

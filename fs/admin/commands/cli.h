@@ -67,6 +67,10 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
 cli_fn cli_export, cli_import, cli_mirror;
 cli_fn cli_trash, cli_trash_config, cli_undo;
+cli_fn cli_folder;
+
+/* Set the scheme of a file or folder. `has_yes` allows single parity. Returns the exit code. */
+int cli_redundancy_change(const char *path, const char *form, bool has_yes);
 
 struct cli_restore {
     int64_t keep_s, overdue_s; /* for the next run, as in struct mirror */

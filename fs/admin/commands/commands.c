@@ -233,6 +233,18 @@ const struct cli_command cli_commands[] = {
       "In a cluster that setup did not create, NAME is a host, or a node on it. The exit code is 3 "
       "if it is not safe.",
       "vstackfs maintenance beta", .is_strict = true },
+    { "folder", "[DIR] [KEY=VALUE]...", cli_folder, "--force --yes --json --mount",
+      "limit the size of a folder, or change its settings",
+      "Changes the settings that are given, and prints those of DIR with its usage. Without DIR, "
+      "it lists each folder that has a setting. A setting also applies to the folders below.\n\n"
+      "limit=SIZE, such as 8T, or none: writes beyond it fail, and df shows it.\n\n"
+      "trash=auto, hold, no-hold, off or inherit: as for trash policy.\n\n"
+      "scheme=SCHEME: as for redundancy set.\n\n"
+      "mirror=no or yes: whether mirrors have the folder.\n\n"
+      "disks=home or all: home writes to the five disks of the metadata log, so that the others "
+      "can sleep.",
+      "vstackfs folder /mnt/videos/Cameras limit=8T trash=no-hold disks=home\n"
+      "vstackfs folder", .finds_mount = true, .is_strict = true },
     { "redundancy", "", NULL, "", "show or set redundancy schemes",
       "By default, videos are erasure-coded, and replicated while they are popular.",
       "vstackfs redundancy get /mnt/videos/family" },

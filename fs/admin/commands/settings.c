@@ -129,22 +129,29 @@ static int set_scheme(const char *path, const char *form)
     return setxattr(path, SETTING, form, strlen(form), 0) < 0 ? errno : 0;
 }
 
-int cli_redundancy_set(struct cli_args *a)
+int cli_redundancy_change(const char *path, const char *form, bool has_yes)
 {
-    const char *path = a->rest[0], *form = a->rest[1];
-    char text[24], mount[CLI_PATH_BYTES];
+    char text[24];
     int err;
 
     if (!setting_of(path, text))
         return cli_fail("%s: not in a V-Stack mount", path);
     err = set_scheme(path, form);
-    if (err == EPERM && a->yes && is_single_parity(form)) {
+    if (err == EPERM && has_yes && is_single_parity(form)) {
         if (allow_single_parity(path) != 0)
             return 1;
         err = set_scheme(path, form);
     }
-    if (err != 0)
-        return explain(path, form, err);
+    return err != 0 ? explain(path, form, err) : 0;
+}
+
+int cli_redundancy_set(struct cli_args *a)
+{
+    const char *path = a->rest[0];
+    char mount[CLI_PATH_BYTES];
+
+    if (cli_redundancy_change(path, a->rest[1], a->yes) != 0)
+        return 1;
     if (!a->json)
         puts("set; existing files are converted in the background; `vstackfs status` shows the "
              "progress");

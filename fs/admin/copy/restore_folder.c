@@ -2,8 +2,10 @@
 #include "fs/admin/copy/restore_folder.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/mount/folders/setting.h"
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static bool set_on_folder(const struct copy *c, int fd, const char *name, const char *value)
 {
@@ -39,4 +41,24 @@ void restore_folder_settings(struct copy *c, const struct copy_entry *e, int fd,
                       may_set ? "the library refuses it" : "the library keeps its present setting");
         copy_report(c, COPY_SETTING, e, text);
     }
+}
+
+static bool copy_may_control(const struct copy *c)
+{
+    char path[CLI_PATH_BYTES + 32];
+
+    snprintf(path, sizeof(path), "%s/.vstack/control", c->library.mount);
+    return access(path, W_OK) == 0;
+}
+
+/* If this fails, so may a write, which is reported. */
+void restore_beyond_limit(const struct copy *c, int fd)
+{
+    CLI_AUTO_JSON struct vs_json *request = cli_request("restoring", NULL);
+    struct stat st;
+
+    if (fstat(fd, &st) < 0 || !copy_may_control(c))
+        return;
+    vs_json_set_u64(request, "inode", st.st_ino);
+    (void)cli_command_ask(c->library.mount, request, NULL);
 }

@@ -11,5 +11,7 @@
  * made it. */
 void restore_folder_settings(struct copy *c, const struct copy_entry *e, int fd,
                              const struct vs_json *wanted, bool is_new);
+/* Let the new file `fd` grow beyond the limit of its folder. */
+void restore_beyond_limit(const struct copy *c, int fd);
 
 #endif

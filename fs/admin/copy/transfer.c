@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/copy.h"
 #include "fs/admin/copy/restore.h"
+#include "fs/admin/copy/restore_folder.h"
 #include "fs/admin/copy/trash.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -371,8 +372,10 @@ static int fill_temporary(struct transfer *t, int fd)
     const bool is_regular = S_ISREG(t->st.st_mode);
     int r = check_stays_private(t, fd);
 
-    if (r == 0 && is_regular && t->c->is_restore)
+    if (r == 0 && is_regular && t->c->is_restore) {
         restore_own_settings(t->c, t->file, fd, true);
+        restore_beyond_limit(t->c, fd);
+    }
     if (r == 0 && is_regular)
         r = read_source(t, fd);
     if (r < 0)

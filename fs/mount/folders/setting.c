@@ -101,6 +101,13 @@ int folder_setting_above(struct meta_client *meta, uint64_t dir, enum folder_key
     return -ENODATA;
 }
 
+bool folder_writes_home(struct meta_client *meta, uint64_t dir)
+{
+    char value[FOLDER_VALUE_BYTES];
+
+    return folder_setting_above(meta, dir, FOLDER_DISKS, value) == 0 && disks_is_valid(value);
+}
+
 int folder_settings_add(struct meta_client *meta, uint64_t dir, struct vs_json *j)
 {
     int count = 0;
@@ -145,10 +152,10 @@ static int visit_if_folder(struct meta_client *meta, uint64_t ino, folder_fn *fn
 
     if (r < 0)
         return r == -ENOENT ? 0 : r;
-    return S_ISDIR(q.attr.mode) && q.attr.nlink > 0 ? fn(arg, &q.attr) : 0;
+    return S_ISDIR(q.attr.mode) ? fn(arg, &q.attr) : 0;
 }
 
-int folder_each(struct meta_client *meta, folder_fn *fn, void *arg)
+int folder_each_with_deleted(struct meta_client *meta, folder_fn *fn, void *arg)
 {
     uint64_t page[PAGE_INODES], after = 0;
     int count;
@@ -164,6 +171,23 @@ int folder_each(struct meta_client *meta, folder_fn *fn, void *arg)
         }
     } while (count == PAGE_INODES);
     return count < 0 ? count : 0;
+}
+
+struct visitor {
+    folder_fn *fn;
+    void *arg;
+};
+
+static int visit_if_named(void *arg, const struct ns_attr *dir)
+{
+    const struct visitor *v = arg;
+
+    return dir->nlink > 0 ? v->fn(v->arg, dir) : 0;
+}
+
+int folder_each(struct meta_client *meta, folder_fn *fn, void *arg)
+{
+    return folder_each_with_deleted(meta, visit_if_named, &(struct visitor){ fn, arg });
 }
 
 /* ---- paths ---- */

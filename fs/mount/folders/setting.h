@@ -39,6 +39,8 @@ int folder_setting_read(struct meta_client *meta, uint64_t dir, enum folder_key 
 /* The same for the nearest directory, from `dir` upwards, that has the setting. */
 int folder_setting_above(struct meta_client *meta, uint64_t dir, enum folder_key key,
                          char ret[FOLDER_VALUE_BYTES]);
+/* Say whether disks=home applies to the directory. False after an error. */
+bool folder_writes_home(struct meta_client *meta, uint64_t dir);
 /* Add each setting of the directory itself to `j`, by its name. Returns their number. */
 int folder_settings_add(struct meta_client *meta, uint64_t dir, struct vs_json *j);
 /* Store a value that is valid, or remove the setting if the value is `unset`. */
@@ -49,6 +51,8 @@ int folder_setting_write(struct vsfs *fs, uint64_t dir, enum folder_key key, con
  * the scan, and is its result. */
 typedef int folder_fn(void *arg, const struct ns_attr *dir);
 int folder_each(struct meta_client *meta, folder_fn *fn, void *arg);
+/* The same with the directories that the trash keeps, whose `nlink` is 0. */
+int folder_each_with_deleted(struct meta_client *meta, folder_fn *fn, void *arg);
 
 /* Write the present path of a directory, relative to the root. -ENOENT: it was removed. */
 int folder_path(struct vsfs *fs, uint64_t dir, char ret[FOLDER_PATH_BYTES]);

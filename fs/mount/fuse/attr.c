@@ -1,6 +1,7 @@
 /* attr: getattr, setattr, statfs. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/fuse/calls.h"
 #include "fs/mount/fuse/report_reader.h"
 #include "fs/mount/inode/dir_view.h"
@@ -274,8 +275,13 @@ void fuse_call_setattr(fuse_req_t req, fuse_ino_t ino, struct stat *attr, int to
 
 static int work_statfs(struct fuse_call *c)
 {
-    c->bytes.data = calloc(1, sizeof(struct statvfs));
-    return c->bytes.data != NULL ? statfs_fill(c->fs, (struct statvfs *)c->bytes.data) : -ENOMEM;
+    struct statvfs *st = calloc(1, sizeof(*st));
+    const int r = st != NULL ? statfs_fill(c->fs, st) : -ENOMEM;
+
+    c->bytes.data = (uint8_t *)st;
+    if (r == 0)
+        usage_limit_statfs(c->fs->usage, c->ino, st);
+    return r;
 }
 
 static void answer_statfs(struct fuse_call *c)

@@ -2,11 +2,13 @@
 #include "fs/mount/inode/caller.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
+#include <limits.h>
 #include <linux/capability.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define STATUS_BYTES_MAX (1u << 20) /* It lists up to 65536 groups. */
 
@@ -37,6 +39,26 @@ bool caller_is_admin(uint32_t uid, pid_t pid)
     if (text_file_load(path, STATUS_BYTES_MAX, &text, &len) == 0)
         line = strstr(text, effective);
     return line == NULL || (strtoull(line + strlen(effective), NULL, 16) >> CAP_SYS_ADMIN & 1) != 0;
+}
+
+/* The kernel's NFS server has no program file, and the others rename their threads. */
+bool caller_is_file_server(pid_t tid)
+{
+    VS_AUTO_FREE char *comm = NULL;
+    char path[32], program[PATH_MAX] = "";
+    size_t len;
+
+    snprintf(path, sizeof(path), "/proc/%d/exe", (int)tid);
+    if (readlink(path, program, sizeof(program) - 1) > 0) {
+        char *name = basename(program);
+
+        name[strcspn(name, " ")] = '\0'; /* " (deleted)" follows after an upgrade. */
+        return strcmp(name, "smbd") == 0 || strcmp(name, "ganesha.nfsd") == 0;
+    }
+    snprintf(path, sizeof(path), "/proc/%d/comm", (int)tid);
+    if (text_file_load(path, STATUS_BYTES_MAX, &comm, &len) < 0)
+        return false;
+    return strcmp(comm, "nfsd\n") == 0 || strncmp(comm, "smbd", strlen("smbd")) == 0;
 }
 
 static uint64_t status_mask(const char *status, const char *key)

@@ -12,6 +12,10 @@
  * process cannot be examined, because `pid` is 0 or it has ended, root counts as having it. */
 bool caller_is_admin(uint32_t uid, pid_t pid);
 
+/* Say whether it is Samba or an NFS server, which act for their clients. False if it cannot be
+ * examined. */
+bool caller_is_file_server(pid_t tid);
+
 enum caller_state {
     CALLER_UNKNOWN,  /* not visible: in another PID namespace (`tid` is 0), hidden, or gone */
     CALLER_RUNNING,  /* also with any other signal pending, and while it exits with status 0 */

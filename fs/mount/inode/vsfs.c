@@ -13,6 +13,7 @@
 #include "fs/mount/inode/notify.h"
 #include "meta/client/tree_walk.h"
 #include "meta/model/fence_state.h"
+#include <sys/stat.h>
 #include <sys/utsname.h>
 
 struct ns_time vsfs_now(const struct vsfs *fs)
@@ -38,6 +39,21 @@ static bool is_file(struct vsfs *fs, uint64_t ino)
     return is;
 }
 
+static bool is_move(const struct ns_entry *e)
+{
+    switch (e->kind) {
+    case NS_E_CREATE: /* The writer of a file with content has announced it already. */
+        return S_ISDIR(e->attr.mode) || e->content.size == 0;
+    case NS_E_LINK:
+    case NS_E_RENAME:
+    case NS_E_PUBLISH:
+    case NS_E_TRASH:
+        return true;
+    default:
+        return false;
+    }
+}
+
 int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret)
 {
     struct ns_entry entry = *e;
@@ -57,6 +73,8 @@ int vsfs_change(struct vsfs *fs, const struct ns_entry *e, struct ns_answer *ret
     dir_view_end(fs->dirs, what, &entry, &req.answer);
     if (dir_view_may_change_names(&entry))
         listing_cache_note_change(fs->listings);
+    if (is_move(&entry))
+        fs->moves++;
     VS_ASSERT(r <= 0);
     if (r == -VS_EDOWN)
         atomic_store(&fs->lost_answer_until_ns, vs_now_ns(&vs_clock_system) + VSFS_LOST_ANSWER_NS);

@@ -57,6 +57,7 @@ struct feed_follow;
 struct mount_lease;
 struct trash_keeper;
 struct trash_alarms;
+struct usage;
 
 struct vsfs {
     struct vsfs_options opt;
@@ -93,6 +94,9 @@ struct vsfs {
     struct store_watch *watch;
     struct trash_keeper *trash; /* expires the trash, and makes it yield; may be NULL */
     struct trash_alarms *trash_alarms;
+    struct usage *usage; /* of the folders with a limit; may be NULL */
+    /* counts the changes by this mount that may have put a name into a folder with a limit */
+    _Atomic uint64_t moves;
     /* used if the replicas of the metadata are in other processes */
     struct node_follow *node_follow;
     struct view_report *view_report;

@@ -7,6 +7,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/thread.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/cache_guard.h"
@@ -123,6 +124,8 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
         invalidate_attr(w, c->ino);
     if (c->ino == NS_INO_ROOT && (c->what & FEED_XATTR) != 0)
         trash_keeper_note_query(fs->trash);
+    if ((c->what & FEED_XATTR) != 0)
+        usage_note_attribute(fs->usage);
     if ((c->what & FEED_GONE) != 0 && (c->what & FEED_ATTR) != 0 && fs->lease != NULL)
         orphan_unlinked(fs, c->ino); /* The inode is unlinked, and no FORGET was sent yet. */
     if ((c->what & FEED_CONTENT) != 0 && inode_is_reachable(fs->inodes, c->ino))
@@ -258,6 +261,7 @@ static void take_changes(struct feed_follow *w, const struct meta_req *r)
         cache_guard_renew(w->fs->guard, 0);
         invalidate_all(w, true);
         atomic_fetch_add(&w->fs->feed_resets, 1);
+        usage_note_attribute(w->fs->usage);
     }
     if (!r->allow_stale && r->slot < w->start_slot)
         w->start_slot = r->slot; /* The start was unknown, or a backup was restored. */

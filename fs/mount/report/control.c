@@ -30,6 +30,8 @@
  *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
  *                  {"command":"folder"}, {"command":"folders"}: see
  * fs/mount/report/control_folder.h
+ *                  {"command":"restoring","inode":N}: no limit of a folder refuses a write to
+ *                  this new file until it is closed
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -37,6 +39,7 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "fs/mount/alerts/alert.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/metadata_log/meta_copy.h"
@@ -525,7 +528,10 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     case CONTROL_FOLDER:
         return control_folder(fs, c->inode, cmd, answer, why);
     case CONTROL_FOLDERS:
-        return control_folders(fs, answer);
+        return control_folders(fs, cmd, answer);
+    case CONTROL_RESTORING:
+        usage_exempt(fs->usage, c->inode);
+        return 0;
     }
     return -EINVAL;
 }

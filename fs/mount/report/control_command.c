@@ -33,6 +33,7 @@ static const struct {
     [CONTROL_RUN_WORKERS] = { "run-workers", 0 },
     [CONTROL_FOLDER] = { "folder", INODE },
     [CONTROL_FOLDERS] = { "folders", 0 },
+    [CONTROL_RESTORING] = { "restoring", INODE },
 };
 
 /* The names of docs/API.md. */

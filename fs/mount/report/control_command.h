@@ -32,6 +32,7 @@ enum control_verb {
     CONTROL_RUN_WORKERS,
     CONTROL_FOLDER,
     CONTROL_FOLDERS,
+    CONTROL_RESTORING,
 };
 
 struct control_command {
@@ -40,7 +41,7 @@ struct control_command {
     /* NULL unless the command has them; `path` is absolute. The texts belong to the JSON. */
     const char *name, *id, *path;
     enum ns_node_state state; /* NODE_STATE */
-    uint64_t inode, from;     /* VERIFY, REPAIR, FOLDER */
+    uint64_t inode, from;     /* VERIFY, REPAIR, FOLDER, RESTORING */
     bool yes;                 /* GC */
 };
 

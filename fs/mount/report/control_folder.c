@@ -2,9 +2,34 @@
 #include "fs/mount/report/control_folder.h"
 #include "common/base/log.h"
 #include "fs/mount/folders/setting.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/report/settings.h"
 #include <string.h>
 #include <sys/stat.h>
+
+#define FULL_FOLDERS_MAX 32
+
+static bool has_flag(const struct vs_json *command, const char *name)
+{
+    bool value = false;
+
+    (void)vs_json_get_bool(command, name, &value);
+    return value;
+}
+
+static int add_usage(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
+                     struct vs_json *folder)
+{
+    uint64_t bytes;
+    int r;
+
+    if (!has_flag(command, "usage"))
+        return 0;
+    r = usage_of_dir(fs, dir, &bytes);
+    if (r == 0)
+        vs_json_set_u64(folder, "used_bytes", bytes);
+    return r;
+}
 
 /* Returns 1 if it has a setting, or 0. */
 static int describe_folder(struct vsfs *fs, uint64_t dir, struct vs_json *j)
@@ -62,6 +87,26 @@ static int check_settings(const struct vs_json *set, char *why)
     return 0;
 }
 
+/* A recorder that prunes by df would delete at once what is above the limit. */
+static int check_limit(struct vsfs *fs, uint64_t dir, const struct vs_json *command, char *why)
+{
+    const char *value =
+        vs_json_get_text(vs_json_get(command, "set"), folder_settings[FOLDER_LIMIT].name);
+    uint64_t limit_bytes, used_bytes;
+    int r;
+
+    if (value == NULL || folder_limit_parse(value, &limit_bytes) < 0 || has_flag(command, "force"))
+        return 0;
+    r = usage_of_dir(fs, dir, &used_bytes);
+    if (r < 0 || used_bytes <= limit_bytes)
+        return r;
+    return vs_explain(-ENOSPC, why,
+                      "the folder has %llu bytes, which is more than this limit; nothing was "
+                      "changed; with --force, writes there fail, and a recorder deletes its "
+                      "oldest files",
+                      (unsigned long long)used_bytes);
+}
+
 static int change_settings(struct vsfs *fs, uint64_t dir, const char *path,
                            const struct vs_json *command, char *why)
 {
@@ -70,6 +115,10 @@ static int change_settings(struct vsfs *fs, uint64_t dir, const char *path,
 
     if (r == 0 && (fs->is_viewer || fs->opt.read_only))
         return vs_explain(-EROFS, why, "this mount is read-only");
+    if (r == 0)
+        r = check_limit(fs, dir, command, why);
+    if (has_flag(command, "dry_run"))
+        return r;
     for (enum folder_key key = 0; r == 0 && key < FOLDER_KEYS; key++) {
         const char *value = vs_json_get_text(set, folder_settings[key].name);
 
@@ -78,6 +127,7 @@ static int change_settings(struct vsfs *fs, uint64_t dir, const char *path,
         r = folder_setting_write(fs, dir, key, value);
         if (r == 0)
             vs_info("folder /%s: %s=%s", path, folder_settings[key].name, value);
+        usage_await_count(fs->usage);
     }
     return r;
 }
@@ -95,12 +145,15 @@ int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
         return r;
     folder = vs_json_object();
     r = describe_folder(fs, dir, folder);
+    if (r >= 0)
+        r = add_usage(fs, dir, command, folder);
     vs_json_set(answer, "folder", folder);
-    return r < 0 ? r : 0;
+    return r;
 }
 
 struct listing {
     struct vsfs *fs;
+    const struct vs_json *command;
     struct vs_json *folders;
 };
 
@@ -108,20 +161,52 @@ static int list_folder(void *arg, const struct ns_attr *dir)
 {
     const struct listing *l = arg;
     struct vs_json *folder = vs_json_object();
-    const int r = describe_folder(l->fs, dir->ino, folder);
+    int r = describe_folder(l->fs, dir->ino, folder);
+    const bool has_setting = r > 0;
 
-    if (r > 0)
+    if (has_setting)
+        r = add_usage(l->fs, dir->ino, l->command, folder);
+    if (has_setting)
         vs_json_add(l->folders, folder);
     else
         vs_json_free(folder);
     return r < 0 && r != -ENOENT ? r : 0;
 }
 
-int control_folders(struct vsfs *fs, struct vs_json *answer)
+int control_folders(struct vsfs *fs, const struct vs_json *command, struct vs_json *answer)
 {
-    struct listing l = { .fs = fs, .folders = vs_json_array() };
+    struct listing l = { .fs = fs, .command = command, .folders = vs_json_array() };
     const int r = folder_each(fs->meta, list_folder, &l);
 
     vs_json_set(answer, "folders", l.folders);
     return r;
+}
+
+void control_folder_add_full(struct vsfs *fs, const struct report_reader *reader,
+                             struct vs_json *report)
+{
+    struct name_filter filter = { .fs = fs, .reader = reader };
+    struct usage_full full[FULL_FOLDERS_MAX];
+    struct vs_json *list;
+    unsigned count;
+
+    usage_confirm_full(fs->usage);
+    count = usage_list_full(fs->usage, full, FULL_FOLDERS_MAX);
+    if (count == 0)
+        return;
+    list = vs_json_array();
+    for (const struct usage_full *f = full; f < full + count; f++) {
+        char path[FOLDER_PATH_BYTES];
+        struct vs_json *folder;
+
+        if (folder_path(fs, f->dir, path) < 0)
+            continue;
+        folder = vs_json_object();
+        if (name_filter_allows(&filter, path))
+            vs_json_set_text(folder, "path", path);
+        vs_json_set_u64(folder, "limit_bytes", f->limit_bytes);
+        vs_json_set_u64(folder, "used_bytes", f->used_bytes);
+        vs_json_add(list, folder);
+    }
+    vs_json_set(report, "full_folders", list);
 }

@@ -8,6 +8,7 @@
 #include "common/os/write_check.h"
 #include "fs/mount/jobs/lost_files.h"
 #include "fs/mount/metadata_log/meta_copy.h"
+#include "fs/mount/report/control_folder.h"
 #include "fs/mount/report/cost.h"
 #include "fs/mount/report/failed_nodes.h"
 #include "fs/mount/report/mirrors.h"
@@ -202,6 +203,7 @@ static void run_details(struct timed_call *c)
     vs_json_set(j, "trash", trash_state_json(&t->trash, t->trash_library.small_bytes, &t->alarm));
     cost_add(fs, j);
     (void)mirrors_add(fs, j);
+    control_folder_add_full(fs, &t->reader, j);
     t->failed_nodes = failed_nodes_describe(fs);
     t->machines = cluster_file_machines(fs->opt.cluster_file);
     t->lost_files = lost_files_add_counted(fs, &t->count, j);

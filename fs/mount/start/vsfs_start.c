@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/memory_size.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/cache_guard.h"
@@ -207,6 +208,8 @@ static int vsfs_start_names(struct vsfs *fs)
     if (r == 0 && !fs->is_viewer)
         r = trash_keeper_start(&fs->trash, fs);
     if (r == 0)
+        r = usage_start(&fs->usage, fs);
+    if (r == 0)
         r = inbox_start(&fs->inbox, fs);
     if (r == 0 && !fs->is_viewer)
         r = media_worker_start(&fs->media, fs);
@@ -392,6 +395,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     struct clean_mark mark = { .count = 0 };
 
     checkpoints_stop(fs->checkpoints);
+    usage_stop(fs->usage);
     store_set_hurry(&fs->stores);
     repacker_stop(vs_take(&fs->repacker));
     trash_alarms_stop(fs->trash_alarms);
@@ -420,6 +424,7 @@ void vsfs_stop(struct vsfs *fs, struct data_dir *d)
     vs_exec_stop(fs->ops);
     provisional_free(fs->provisional);
     inode_table_free(fs->inodes);
+    usage_free(fs->usage);
     checkpoints_free(fs->checkpoints);
     upload_env_free(fs->uploads);
     trash_keeper_free(fs->trash);

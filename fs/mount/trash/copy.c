@@ -6,6 +6,7 @@
  * removed. One that a crash leaves behind is replaced by the next restore. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/trash/plan.h"
 #include "fs/mount/tree/file_acl.h"
@@ -83,6 +84,7 @@ static int copy_bytes(struct vsfs *fs, struct content *from, struct inode *to)
     int r = piece != NULL ? 0 : -ENOMEM;
     bool ends_with_hole = false;
 
+    usage_exempt(fs->usage, to->ino);
     for (uint64_t at = 0; r == 0 && at < from->size;) {
         struct mf_chunk chunk;
         size_t len;

@@ -4,6 +4,7 @@
  * begun again if little of it is left, or masked. So a crash before the next commit leaves the old
  * version, even after O_TRUNC; fs/mount/write/partial.c decides when that commit is made. */
 #include "common/base/err.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/write/admission.h"
 #include "fs/mount/write/parts.h"
 #include <fcntl.h>
@@ -87,6 +88,14 @@ static int wfile_resize(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
     return size < w->size ? wfile_cut(fs, i, w, size) : wfile_grow(fs, w, size);
 }
 
+/* Only the owner may call this. */
+static void wfile_count_size(struct vsfs *fs, struct inode *i, const struct wfile *w)
+{
+    const struct usage_file counted = usage_file_of(fs->usage, i);
+
+    usage_set(fs->usage, &counted, w->size);
+}
+
 int wfile_truncate(struct vsfs *fs, struct inode *i, uint64_t size)
 {
     struct wfile *w;
@@ -103,6 +112,7 @@ int wfile_truncate(struct vsfs *fs, struct inode *i, uint64_t size)
     r = wfile_begin_change(fs, i, w);
     if (r == 0)
         r = wfile_resize(fs, i, w, size);
+    wfile_count_size(fs, i, w);
     wfile_end(w);
     wfile_put(w);
     l = wfile_remove_handle(fs, i);
@@ -156,6 +166,17 @@ static int wfile_check_room(struct vsfs *fs, struct wfile *w, uint64_t start, ui
     return admission_has_room(fs, missing) ? 0 : -ENOSPC;
 }
 
+static int wfile_check_limit(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t start,
+                             uint64_t end)
+{
+    const struct usage_file counted = usage_file_of(fs->usage, i);
+
+    wfile_blocks_add_base(w);
+    if (end <= w->size && extent_set_bytes_in(&w->blocks.ranges, start, end) == end - start)
+        return 0;
+    return usage_take_wait(fs->usage, &counted, w->size, end);
+}
+
 static int wfile_fallocate_owner(struct vsfs *fs, struct inode *i, struct wfile *w, int mode,
                                  uint64_t start, uint64_t end)
 {
@@ -164,6 +185,8 @@ static int wfile_fallocate_owner(struct vsfs *fs, struct inode *i, struct wfile 
     const bool zeroes = punches || (mode & FALLOC_FL_ZERO_RANGE) != 0;
     int r = punches ? 0 : wfile_check_room(fs, w, start, end);
 
+    if (r == 0 && !punches)
+        r = wfile_check_limit(fs, i, w, start, end);
     if (r == 0 && (extends || zeroes))
         r = wfile_change(fs, i, w);
     if (r == 0 && zeroes)
@@ -200,6 +223,7 @@ int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset,
     r = wfile_begin_change(fs, i, w);
     if (r == 0)
         r = wfile_fallocate_owner(fs, i, w, mode, offset, offset + len);
+    wfile_count_size(fs, i, w);
     wfile_end(w);
     wfile_put(w);
     return r;

@@ -4,10 +4,11 @@
  * Bytes before it are staged. Bytes a little after it are staged until the tail reaches them,
  * because network file systems write slightly out of order. If bytes are far after the end of the
  * file, the gap becomes a hole. A full staging space causes early checkpoints. Failure: -ENOSPC
- * if these do not help or the library is full, and the file can still be written; after an error of
- * an upload all later calls return it. */
+ * if these do not help, or the library or a folder is full, and the file can still be written;
+ * after an error of an upload all later calls return it. */
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/write/admission.h"
 #include "fs/mount/write/parts.h"
 
@@ -27,6 +28,14 @@ static int wfile_offset(const struct wfile *w, size_t len, uint64_t *offset)
 static bool wfile_needs_nodes(const struct wfile *w, uint64_t write_end)
 {
     return write_end > wfile_inline_max(w) || w->size > wfile_inline_max(w);
+}
+
+/* A write that only replaces data, or fills what fallocate(2) has allocated, is never refused by
+ * the limit of a folder. The caller holds the lock or is the owner. */
+static bool wfile_adds_data(const struct wfile *w, uint64_t offset, size_t len)
+{
+    return offset + len > w->size ||
+           extent_set_bytes_in(&w->blocks.ranges, offset, offset + len) < len;
 }
 
 /* Say whether this write can be appended without waiting. The caller holds the lock. */
@@ -51,6 +60,7 @@ static bool wfile_can_append(const struct wfile *w, uint64_t offset, size_t len)
 static int wfile_append(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t offset,
                         const void *bytes, size_t len, struct upload_room *room)
 {
+    const struct usage_file counted = usage_file_of(fs->usage, i);
     int r;
 
     VS_LOCK_SCOPE(&w->lock);
@@ -60,6 +70,8 @@ static int wfile_append(struct vsfs *fs, struct inode *i, struct wfile *w, uint6
     if (r < 0)
         return r;
     if (!wfile_can_append(w, offset, len))
+        return -EINPROGRESS;
+    if (wfile_adds_data(w, offset, len) && !usage_take(fs->usage, &counted, w->size, offset + len))
         return -EINPROGRESS;
     if (wfile_needs_nodes(w, offset + len) && !admission_take(fs, len))
         return -EINPROGRESS;
@@ -228,18 +240,23 @@ static int wfile_admit(struct vsfs *fs, struct inode *i, struct wfile *w, uint64
 static int wfile_write_owned(struct vsfs *fs, struct inode *i, struct wfile *w, uint64_t *offset,
                              const void *bytes, size_t len)
 {
+    const struct usage_file counted = usage_file_of(fs->usage, i);
     int r = wfile_offset(w, len, offset);
 
     if (r == 0)
         r = wfile_admit(fs, i, w, *offset, len);
     if (r == 0)
         r = wfile_change(fs, i, w);
+    if (r == 0 && wfile_adds_data(w, *offset, len))
+        r = usage_take_wait(fs->usage, &counted, w->size, *offset + len);
     if (r == 0 && *offset + len > wfile_inline_max(w))
         wfile_form_find(fs, i, w);
     if (r == 0)
         r = wfile_place(fs, i, w, *offset, bytes, len);
-    if (r < 0)
+    if (r < 0) {
+        usage_set(fs->usage, &counted, w->size);
         return r;
+    }
     {
         VS_LOCK_SCOPE(&w->lock);
         wfile_note_overwrite(w, *offset, *offset + len);
