@@ -3,6 +3,7 @@
  * Happy path: the first chunk chooses the home of each fragment, and all others follow. Failure: a
  * home that is away or full gets one spare, and is used again as soon as it can be. */
 #include "ingest/put/chunk.h"
+#include "ingest/put/home.h"
 
 #include <string.h>
 
@@ -61,6 +62,8 @@ int up_disks_choose_locked(struct up_chunk *c, struct up_candidate stores[UP_STO
     up_disks_mark_locked(env, d, stores, count);
     add_assigned_locked(env, stores, count);
     r = up_choose_stores(stores, count, c->upload->ino, c->stored_bytes, &c->form, true, ret);
+    if (r == 0 && d->follows_metadata && d->home[0] == 0 && c->form.place != VS_PLACE_BUCKET)
+        up_move_home(stores, count, c->upload->ino, c->stored_bytes, ret);
     for (unsigned f = 0; r == 0 && f < ret->count; f++) {
         const unsigned i = ret->entry[f];
 

@@ -11,6 +11,9 @@ struct upload_env;
 struct upload_disks {
     uint32_t home[VS_EC_N_MAX];
     uint32_t spare[VS_EC_N_MAX]; /* takes the fragment while its home is away or full */
+    /* A new set consists of the home nodes of the metadata (ingest/put/home.h). Set this before the
+     * first chunk. */
+    _Atomic bool follows_metadata;
 };
 
 bool upload_disks_are_known(struct upload_env *env, const struct upload_disks *d);

@@ -236,8 +236,15 @@ static int page_read(struct heal_files *f)
     if (!heal_forms_update(f->ctx->forms))
         return -EAGAIN;
     if (!f->has_balance) {
-        f->has_balance = true;
+        const int64_t now_s = vs_real_ns(f->ctx->forms->clock) / VS_NS_PER_S;
+        int r = 0;
+
         f->is_uneven = balance_look(f);
+        if (f->is_uneven)
+            r = home_files_read(&f->home, f->ctx->env->meta, now_s);
+        if (r < 0)
+            return r;
+        f->has_balance = true;
         if (f->is_uneven && !f->ctx->env->now->has_deletion_hold)
             vs_info("the nodes are unevenly filled -> rebalancing");
     }
@@ -428,4 +435,5 @@ void heal_files_close(struct heal_files *f)
     heal_visit_close(&f->visit);
     vs_buf_close(&f->changed);
     vs_buf_close(&f->written);
+    home_files_close(&f->home);
 }

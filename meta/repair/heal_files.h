@@ -16,6 +16,7 @@
 
 #include "meta/model/manifest.h"
 #include "meta/rebalance/balance.h"
+#include "meta/rebalance/home_files.h"
 #include "meta/repair/heal_pace.h"
 #include "meta/repair/heal_pass.h"
 
@@ -28,7 +29,8 @@ enum heal_files_mode { HEAL_FILES_IDLE, HEAL_FILES_AUDIT, HEAL_FILES_PASS };
 struct heal_visit {
     uint64_t ino; /* 0: none */
     bool is_of_pass, is_new;
-    bool may_move; /* It has a name, so no other file decides where its chunks are. */
+    bool may_move;   /* It has a name, so no other file decides where its chunks are. */
+    bool stays_home; /* Rebalancing leaves it alone. */
     bool is_queueing;
     bool has_tally, has_recodes, is_scattered;
     bool is_stuck;
@@ -56,6 +58,7 @@ struct heal_files {
     uint64_t page[HEAL_FILES_PAGE];
     unsigned page_count, page_at;
     bool is_at_end, is_audit_due, has_balance, is_uneven;
+    struct home_files home;         /* read by a pass that rebalances */
     struct balance balance;         /* the stores at the start of the pass, with the moves since */
     struct vs_buf changed, written; /* inodes, descending */
     /* chunks that wait for a budget: by the last pass, and by this one so far */

@@ -24,6 +24,7 @@ int heal_visit_begin(struct heal_files *f, uint64_t ino, bool is_of_pass, bool i
             r = mf_head_decode(q.bytes.data, q.bytes.len, &v->head);
         v->ino = r == 0 ? ino : 0;
         v->may_move = q.attr.nlink > 0 && ino >= NS_INO_FIRST;
+        v->stays_home = home_files_may_have(&f->home, &q.attr);
     }
     vs_buf_close(&q.bytes);
     return r == -EISDIR ? 0 : r;
@@ -80,6 +81,7 @@ static bool set_choose(struct heal_files *f)
     struct heal_visit *v = &f->visit;
     const struct heal_stores *now = f->ctx->env->now;
     const bool is_copies = v->has_recodes && v->want.red.kind == VS_RED_REPLICATE;
+    const bool may_balance = v->is_of_pass && f->is_uneven && !v->stays_home;
     struct node_set lost = { 0 };
     struct placement_map there;
     struct balance_move move;
@@ -92,7 +94,7 @@ static bool set_choose(struct heal_files *f)
     placement_limit(is_copies ? &now->copies : &now->map, (enum vs_place)v->want.place, &there);
     file_set_choose(&v->tally, &there, &lost, v->ino, &v->set);
     v->move_kind = HEAL_GATHER;
-    if (v->is_of_pass && f->is_uneven && !v->has_recodes && !now->has_away &&
+    if (may_balance && !v->has_recodes && !now->has_away &&
         balance_choose_file(&f->balance, &v->set, v->tally.bytes, &move))
         v->move_kind = HEAL_BALANCE;
     return v->has_recodes || v->is_scattered ||

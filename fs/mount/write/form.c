@@ -5,6 +5,8 @@
  * the inbox gets the form of the folder of the library in which it will appear. Files that are kept
  * in the metadata have no chunks, so nothing is asked for them. Failure: without an answer the file
  * gets the usual form, which the healer (meta/repair/heal.h) changes later. */
+#include "fs/mount/folders/setting.h"
+#include "fs/mount/folders/usage.h"
 #include "fs/mount/inode/inbox_state.h"
 #include "fs/mount/write/parts.h"
 #include "meta/inventory/store_domains.h"
@@ -115,6 +117,8 @@ void wfile_form_find(struct vsfs *fs, struct inode *i, struct wfile *w)
         dir = library_folder(fs, dir);
     if (r == 0 && wish.set.red.kind == VS_RED_NONE && dir != 0)
         r = redundancy_setting_above(fs->meta, dir, &wish.set);
+    if (r == 0 && dir != 0 && usage_may_have_home(fs->usage))
+        w->disks.follows_metadata = folder_writes_home(fs->meta, dir);
     if (r == 0)
         r = redundancy_config_read(fs->meta, &rules);
     if (r == 0)
