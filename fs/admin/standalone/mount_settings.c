@@ -5,6 +5,7 @@
  * create a library on the system disk. */
 #include "fs/admin/host/unit_options.h"
 #include "fs/admin/standalone/impl.h"
+#include "fs/admin/standalone/read_cache.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -73,6 +74,20 @@ static bool setting_differs(const struct standalone *s, const char *key, const c
     return !unit_setting(s->mount_conf, key, value) || strcmp(value, wanted) != 0;
 }
 
+static void append_read_cache(const struct standalone *s, struct settings *wanted)
+{
+    const unsigned gib = mount_option_is_due(s, "cache-dir") ? read_cache_choose_gib(s) : 0;
+    char value[DISK_PATH_BYTES + sizeof("/" READ_CACHE_NAME)];
+
+    if (gib == 0)
+        return;
+    snprintf(value, sizeof(value), "%s/" READ_CACHE_NAME, s->data);
+    append_option(wanted, "cache-dir", value);
+    snprintf(value, sizeof(value), "%uG", gib);
+    if (mount_option_is_due(s, "cache-size"))
+        append_option(wanted, "cache-size", value);
+}
+
 static void compose(const struct standalone *s, struct settings *ret)
 {
     char value[MACHINE_PATH_BYTES];
@@ -86,6 +101,7 @@ static void compose(const struct standalone *s, struct settings *ret)
         append_option(ret, "key-file", s->key_file);
     if (!alerts_are_customized(s) && mount_option_is_due(s, "alert-url-file"))
         append_option(ret, "alert-url-file", alerts_url_file(value));
+    append_read_cache(s, ret);
     if (s->page_port == 0 || !mount_option_is_due(s, "web"))
         return;
     snprintf(value, sizeof(value), PAGE_ANY_ADDRESS ":%u", s->page_port);

@@ -172,8 +172,8 @@ static int media_describe(struct vsfs *fs, struct content *c, const struct media
     is_video = result.media.container[0] != '\0';
     if (is_video)
         r = media_times(c, item, &result);
-    if (r == 0 && is_video)
-        (void)probe_cache_add(fs, c, &result.media); /* The next start tries again. */
+    if (r == 0)
+        probe_cache_add(fs, c, &result.media);
     if (r == 0 && !(is_video && media_store_with_chunk(fs, c, &result.media)))
         r = media_store(fs, c, &result.media, 0);
     cutter_probe_result_close(&result);

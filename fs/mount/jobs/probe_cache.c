@@ -4,6 +4,9 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/os/worker.h"
+#include "fs/mount/folders/setting.h"
+#include "fs/mount/inode/inode_table.h"
+#include "fs/mount/jobs/companion.h"
 #include "fs/mount/read/held.h"
 #include "meta/client/tree_walk.h"
 #include "meta/names/read_section.h"
@@ -14,12 +17,14 @@
 #include <unistd.h>
 
 #define PAUSE_NS (10 * VS_NS_PER_MS) /* before each file and directory of the walk */
+#define CLIP_MS  60000               /* A shorter video is a clip. */
 
 struct probe_cache {
     struct vsfs *fs;
     struct vs_worker worker;
     /* Only the worker uses the fields from here on. */
     uint64_t videos, skipped, bytes;
+    bool has_clips, is_adding_clips; /* They get a second walk, after all else. */
 };
 
 /* ---- one video ---- */
@@ -41,33 +46,94 @@ static int piece_add(struct vsfs *fs, struct content *c, uint64_t offset, uint8_
     return r < 0 ? (int)r : piece_keep(env, ret_piece, buffer);
 }
 
-int64_t probe_cache_add(struct vsfs *fs, struct content *c, const struct mf_media *media)
+/* Add the missing pieces from *at up to `end`, and advance *at past the last. Returns the bytes
+ * that all of them take in the cache. */
+static int64_t range_add(struct vsfs *fs, struct content *c, uint64_t *at, uint64_t end)
 {
-    VS_AUTO_FREE struct probe_pack *pack = NULL;
-    VS_AUTO_FREE uint8_t *buffer = NULL;
-    uint64_t at = 0, bytes = 0;
+    VS_AUTO_FREE uint8_t *buffer = malloc(PIECE_BYTES);
+    uint64_t bytes = 0;
 
-    if (chunk_reader_env(fs->reader)->probes == NULL || media->probe_pack_count == 0)
-        return 0;
-    pack = probe_pack_new(media, c->size, (uint32_t)getpagesize());
-    buffer = malloc(PIECE_BYTES);
-    if (pack == NULL || buffer == NULL)
+    if (buffer == NULL)
         return -ENOMEM;
-    for (unsigned n = 0; n < pack->count; n++) {
-        at = at > pack->at[n].offset ? at : pack->at[n].offset;
-        while (at < pack->at[n].offset + pack->at[n].bytes) {
-            unsigned section = read_section_enter();
-            struct mf_chunk piece;
-            int r = piece_add(fs, c, at, buffer, &piece);
+    while (*at < end) {
+        unsigned section = read_section_enter();
+        struct mf_chunk piece;
+        int r = piece_add(fs, c, *at, buffer, &piece);
 
-            read_section_leave(section);
-            if (r < 0)
-                return r;
-            at = piece.offset + piece.bytes;
-            bytes += vs_id_is_zero(&piece.id) ? 0 : CHUNK_FILE_HEAD_BYTES + piece.bytes;
-        }
+        read_section_leave(section);
+        if (r < 0)
+            return r;
+        *at = piece.offset + piece.bytes;
+        bytes += vs_id_is_zero(&piece.id) ? 0 : CHUNK_FILE_HEAD_BYTES + piece.bytes;
     }
     return (int64_t)bytes;
+}
+
+static int64_t video_add(struct vsfs *fs, struct content *c, const struct mf_media *media)
+{
+    VS_AUTO_FREE struct probe_pack *pack = probe_pack_new(media, c->size, (uint32_t)getpagesize());
+    uint64_t at = 0;
+    int64_t bytes = 0;
+
+    if (pack == NULL)
+        return -ENOMEM;
+    for (unsigned n = 0; n < pack->count; n++) {
+        int64_t r;
+
+        at = at > pack->at[n].offset ? at : pack->at[n].offset;
+        r = range_add(fs, c, &at, pack->at[n].offset + pack->at[n].bytes);
+        if (r < 0)
+            return r;
+        bytes += r;
+    }
+    return bytes;
+}
+
+static int64_t companion_add(struct vsfs *fs, struct content *c)
+{
+    uint64_t at = 0;
+
+    return c->size <= COMPANION_BYTES_MAX ? range_add(fs, c, &at, c->size) : 0;
+}
+
+/* A duration of 0 is unknown. */
+static bool is_clip(const struct mf_media *media)
+{
+    return media->duration_ms > 0 && media->duration_ms < CLIP_MS;
+}
+
+static struct disk_cache_stats cache_stats(const struct vsfs *fs)
+{
+    struct disk_cache_stats stats;
+
+    disk_cache_get_stats(chunk_reader_env(fs->reader)->probes, &stats);
+    return stats;
+}
+
+static bool has_space_for_clips(const struct vsfs *fs)
+{
+    const struct disk_cache_stats stats = cache_stats(fs);
+
+    return stats.is_listed && stats.bytes + stats.queued_bytes < stats.bytes_max / 2;
+}
+
+void probe_cache_add(struct vsfs *fs, struct content *c, const struct mf_media *media)
+{
+    struct inode_state at = { .parent = 0 };
+    struct inode *i;
+
+    if (chunk_reader_env(fs->reader)->probes == NULL)
+        return;
+    i = inode_find(fs->inodes, c->ino);
+    if (i != NULL)
+        at = inode_state(i);
+    inode_put(fs->inodes, i);
+    if (folder_writes_home(fs->meta, at.parent))
+        return;
+    if (companion_is(fs->meta, at.parent, at.name, at.len))
+        (void)companion_add(fs, c);
+    else if (media->probe_pack_count > 0 && (!is_clip(media) || has_space_for_clips(fs)))
+        (void)video_add(fs, c, media);
 }
 
 /* ---- the walk ---- */
@@ -78,16 +144,20 @@ static int walk_pause(struct probe_cache *p)
     return vs_worker_sleep(&p->worker, PAUSE_NS) ? 0 : -ECANCELED;
 }
 
-static struct disk_cache_stats walk_stats(const struct probe_cache *p)
+static int64_t walk_companion(struct vsfs *fs, uint64_t ino)
 {
-    struct disk_cache_stats stats;
+    struct content *c = NULL;
+    int64_t r = content_load_wait(fs->meta, ino, &c, NULL);
 
-    disk_cache_get_stats(chunk_reader_env(p->fs->reader)->probes, &stats);
-    return stats;
+    if (r == 0 && c->kind == NS_CONTENT_CHUNKS)
+        r = companion_add(fs, c);
+    content_put(c);
+    return r;
 }
 
-static int64_t walk_video(struct vsfs *fs, uint64_t ino)
+static int64_t walk_video(struct probe_cache *p, uint64_t ino)
 {
+    struct vsfs *fs = p->fs;
     struct meta_req req = { .op = META_MEDIA, .ino = ino };
     struct mf_media media = { 0 };
     struct content *c = NULL;
@@ -98,10 +168,11 @@ static int64_t walk_video(struct vsfs *fs, uint64_t ino)
     vs_buf_close(&req.bytes);
     if (r < 0)
         return r;
-    if (media.probe_pack_count > 0)
+    p->has_clips = p->has_clips || is_clip(&media);
+    if (media.probe_pack_count > 0 && is_clip(&media) == p->is_adding_clips)
         r = content_load_wait(fs->meta, ino, &c, NULL);
     if (c != NULL && c->kind == NS_CONTENT_CHUNKS)
-        r = probe_cache_add(fs, c, &media);
+        r = video_add(fs, c, &media);
     content_put(c);
     mf_media_close(&media);
     return r;
@@ -114,18 +185,26 @@ static int walk_name(void *arg, struct tree_walk_entry *entry)
     struct disk_cache_stats stats;
     int64_t r;
 
-    if (S_ISDIR(e->attr.mode))
+    if (S_ISDIR(e->attr.mode)) {
+        entry->is_pruned = folder_writes_home(p->fs->meta, e->attr.ino);
         return walk_pause(p);
+    }
     if (!S_ISREG(e->attr.mode) || e->attr.content != NS_CONTENT_CHUNKS)
         return 0;
     if (walk_pause(p) < 0)
         return -ECANCELED;
     /* One more video must not evict those that this walk has seen, or each walk would read all. */
-    stats = walk_stats(p);
+    stats = cache_stats(p->fs);
+    if (p->is_adding_clips && p->bytes >= stats.bytes_max / 2)
+        return 1; /* This ends the walk. */
     if (stats.has_failed || p->bytes + PROBE_PACK_BYTES_MAX > stats.bytes_max)
         return stats.has_failed ? -EIO : -ENOSPC;
-    r = walk_video(p->fs, e->attr.ino);
-    p->videos += r > 0;
+    if (companion_is(p->fs->meta, entry->dir, e->name, e->name_len)) {
+        r = p->is_adding_clips ? 0 : walk_companion(p->fs, e->attr.ino);
+    } else {
+        r = walk_video(p, e->attr.ino);
+        p->videos += r > 0;
+    }
     p->bytes += r > 0 ? (uint64_t)r : 0;
     p->skipped += r < 0 && r != -ENOENT && r != -ENODATA && r != -ESTALE;
     return 0;
@@ -138,9 +217,14 @@ static int walk(struct probe_cache *p)
     };
     int r = 0;
 
-    while (r == 0 && !walk_stats(p).is_listed)
+    while (r == 0 && !cache_stats(p->fs).is_listed)
         r = walk_pause(p);
-    return r < 0 ? r : tree_walk_run(&library, NS_INO_ROOT);
+    if (r == 0)
+        r = tree_walk_run(&library, NS_INO_ROOT);
+    p->is_adding_clips = true;
+    if (r == 0 && p->has_clips)
+        r = tree_walk_run(&library, NS_INO_ROOT);
+    return r < 0 ? r : 0;
 }
 
 static void walk_run(struct vs_worker *w)

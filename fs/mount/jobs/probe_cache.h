@@ -5,6 +5,9 @@
  * metadata slowly and adds the videos that are missing; it reads nothing of the others. The ranges
  * are kept as pieces (sched/fetch/piece.h) in a disk cache of their own, so playback does not evict
  * them. Those of deleted videos go first when space is needed, because the walk does not use them.
+ * Posters and subtitles (fs/mount/jobs/companion.h) are kept whole. So that recordings evict
+ * nothing, a clip is added only while the cache is less than half full, and nothing is added from a
+ * folder with disks=home, whose disks are awake.
  * Failure: the walk ends when the cache is full, and skips what cannot be read. Such videos are
  * opened from the nodes.
  *
@@ -21,8 +24,8 @@ struct probe_cache;
 int probe_cache_start(struct probe_cache **ret, struct vsfs *fs);
 void probe_cache_stop(struct probe_cache *p); /* NULL is allowed. */
 
-/* Add the missing pieces of a video, if there is a probe cache. Returns the bytes that all its
- * pieces take there, or a negative code. */
-int64_t probe_cache_add(struct vsfs *fs, struct content *c, const struct mf_media *media);
+/* Add a file that was just stored, if there is a probe cache and the file belongs there. After an
+ * error, the next start tries again. */
+void probe_cache_add(struct vsfs *fs, struct content *c, const struct mf_media *media);
 
 #endif
