@@ -2,6 +2,8 @@
  *
  *   POST /api/drain?node=n1     drain a node; with stop=1, use it again
  *   POST /api/scrub[?node=n1]   start a scrub
+ *   GET /api/folder-settings    the folders that have a setting, with their usage
+ *   POST /api/folder-settings?inode=[&limit=][&mirror=][&disks=], /api/trash-policy?path=&policy=
  *   GET /api/trash[?path=]      list the trash
  *   POST /api/restore?path=     restore from it; with first= and last=, only these entries
  *   POST /api/undo?path=&since= return to an earlier state; with dry_run=1, only list the changes
@@ -15,6 +17,7 @@
 #include "common/os/conf.h"
 #include "fs/mount/trash/request.h"
 #include "fs/web/web.h"
+#include "meta/model/trash_subtree.h"
 #include <fcntl.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -82,6 +85,37 @@ static void scrub_answer(struct web *w, struct http_req *q)
     control_reply(w, q, node_command(q, "scrub"));
 }
 
+static void folders_answer(struct web *w, struct http_req *q)
+{
+    static const char *const names[] = { "limit", "mirror", "disks" };
+    const char *number = http_req_query(q, "inode");
+    struct vs_json *command, *set;
+    uint64_t inode;
+
+    if (http_req_method(q) != HTTP_POST) {
+        command = vs_json_object();
+        vs_json_set_text(command, "command", "folders");
+        vs_json_set_bool(command, "usage", true);
+        control_reply(w, q, command);
+        return;
+    }
+    if (number == NULL || vs_conf_number(number, 1, INT64_MAX, &inode) < 0) {
+        http_reply_error(q, 400, "invalid", "inode must be the number of a folder.");
+        return;
+    }
+    if (!people_confirm(q))
+        return;
+    command = vs_json_object();
+    set = vs_json_object();
+    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++)
+        if (http_req_query(q, names[n]) != NULL)
+            vs_json_set_text(set, names[n], http_req_query(q, names[n]));
+    vs_json_set_text(command, "command", "folder");
+    vs_json_set_u64(command, "inode", inode);
+    vs_json_set(command, "set", set);
+    control_reply(w, q, command);
+}
+
 /* ---- the trash ---- */
 
 static void trash_reply(struct web *w, struct http_req *q, const struct trash_request *request)
@@ -124,6 +158,19 @@ static void release_answer(struct web *w, struct http_req *q)
         trash_reply(w, q, &request);
 }
 
+static void policy_answer(struct web *w, struct http_req *q)
+{
+    const char *policy = http_req_query(q, "policy");
+    struct trash_request request = { .verb = TRASH_POLICY, .days = -1 };
+
+    if (policy != NULL)
+        request.days = trash_policy_parse(policy, strlen(policy));
+    if (request.days < 0)
+        http_reply_error(q, 400, "invalid", "policy must be auto, hold, no-hold, off or inherit.");
+    else if (people_confirm(q) && web_get_path(q, request.path))
+        trash_reply(w, q, &request);
+}
+
 static void empty_answer(struct web *w, struct http_req *q)
 {
     if (people_confirm(q))
@@ -163,6 +210,8 @@ static void restore_answer(struct web *w, struct http_req *q)
         trash_reply(w, q, &request);
 }
 
+WEB_RUN(folders)
+WEB_RUN(policy)
 WEB_RUN(undo)
 WEB_RUN(release)
 WEB_RUN(empty)
@@ -174,6 +223,14 @@ WEB_RUN(restore)
 const struct http_route web_admin_routes[] = {
     { .path = "/api/drain", .methods = HTTP_POST, .begin = people_who_manage, .run = drain_run },
     { .path = "/api/scrub", .methods = HTTP_POST, .begin = people_who_manage, .run = scrub_run },
+    { .path = "/api/folder-settings",
+      .methods = HTTP_GET | HTTP_POST,
+      .begin = people_who_manage,
+      .run = folders_run },
+    { .path = "/api/trash-policy",
+      .methods = HTTP_POST,
+      .begin = people_who_manage,
+      .run = policy_run },
     { .path = "/api/undo", .methods = HTTP_POST, .begin = people_who_manage, .run = undo_run },
     { .path = "/api/release",
       .methods = HTTP_POST,

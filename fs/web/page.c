@@ -15,6 +15,7 @@
     FILE(library_css, "fs/web/page/", "library.css")                                               \
     FILE(actions_js, "fs/web/page/", "actions.js")                                                 \
     FILE(accounts_js, "fs/web/page/", "accounts.js")                                               \
+    FILE(folders_js, "fs/web/page/", "folders.js")                                                 \
     FILE(versions_js, "fs/web/page/", "versions.js")                                               \
     FILE(charts_js, "fs/web/page/", "charts.js")                                                   \
     FILE(activity_js, "fs/web/page/", "activity.js")                                               \

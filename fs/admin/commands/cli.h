@@ -71,6 +71,10 @@ cli_fn cli_export, cli_import, cli_mirror;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 cli_fn cli_folder;
 
+/* folder_share.c. `folder` is a real path in `mount`. The results are exit codes. */
+int cli_time_machine_check(const char *folder);
+int cli_time_machine_share(const char *mount, const char *folder);
+
 /* Set the scheme of a file or folder. `has_yes` allows single parity. Returns the exit code. */
 int cli_redundancy_change(const char *path, const char *form, bool has_yes);
 

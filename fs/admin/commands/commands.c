@@ -233,7 +233,7 @@ const struct cli_command cli_commands[] = {
       "In a cluster that setup did not create, NAME is a host, or a node on it. The exit code is 3 "
       "if it is not safe.",
       "vstackfs maintenance beta", .is_strict = true },
-    { "folder", "[DIR] [KEY=VALUE]...", cli_folder, "--force --yes --json --mount",
+    { "folder", "[DIR] [KEY=VALUE]...", cli_folder, "--time-machine --force --yes --json --mount",
       "limit the size of a folder, or change its settings",
       "Changes the settings that are given, and prints those of DIR with its usage. Without DIR, "
       "it lists each folder that has a setting. A setting also applies to the folders below.\n\n"

@@ -9,6 +9,7 @@
 #include "fs/mount/folders/setting.h"
 #include "meta/model/trash_subtree.h"
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -78,8 +79,8 @@ static int read_words(struct request *q)
 
 /* ---- changing ---- */
 
-/* `flag` is the name of a member that is true. */
-static int send_settings(const struct request *q, const char *flag)
+/* The limit is compared with the usage only once, because that may take a walk. */
+static int send_settings(const struct request *q, bool is_dry_run)
 {
     CLI_AUTO_JSON struct vs_json *command = cli_request("folder", NULL);
     struct vs_json *set = vs_json_object();
@@ -89,9 +90,8 @@ static int send_settings(const struct request *q, const char *flag)
             vs_json_set_text(set, keys[key].name, q->values[key]);
     vs_json_set(command, "set", set);
     vs_json_set_u64(command, "inode", q->inode);
-    vs_json_set_bool(command, flag, true);
-    if (q->args->force && strcmp(flag, "force") != 0)
-        vs_json_set_bool(command, "force", true);
+    vs_json_set_bool(command, "dry_run", is_dry_run);
+    vs_json_set_bool(command, "force", q->args->force || !is_dry_run);
     return cli_command_ask(q->mount, command, NULL);
 }
 
@@ -110,13 +110,48 @@ static int set_policy(const struct request *q)
 static int change_folder(const struct request *q)
 {
     const struct cli_args *a = q->args;
-    int code = send_settings(q, "dry_run");
+    int code = send_settings(q, true);
 
     if (code == 0 && q->values[KEY_SCHEME] != NULL)
         code = cli_redundancy_change(a->rest[0], q->values[KEY_SCHEME], a->yes);
     if (code == 0 && q->values[KEY_TRASH] != NULL)
         code = set_policy(q);
-    return code == 0 ? send_settings(q, "force") : code;
+    return code == 0 ? send_settings(q, false) : code;
+}
+
+/* Without a limit, Time Machine keeps backups until the library is full. */
+static int check_time_machine(const struct request *q, const char *folder)
+{
+    VS_AUTO_FREE char *present = NULL;
+    const char *limit = q->values[KEY_LIMIT];
+    uint64_t bytes;
+
+    if (limit == NULL && cli_get_attr(folder, keys[KEY_LIMIT].name, &present) >= 0)
+        limit = present;
+    if (limit == NULL || folder_limit_parse(limit, &bytes) < 0)
+        return cli_fail("--time-machine needs a limit, such as limit=2T" UNCHANGED);
+    return cli_time_machine_check(folder);
+}
+
+static int share_for_time_machine(const struct request *q, const char *folder)
+{
+    if (cli_time_machine_share(q->mount, folder) != 0)
+        return 1;
+    if (!q->args->json)
+        puts("shared as TimeMachine; choose it in the Time Machine settings of each Mac");
+    return 0;
+}
+
+static void offer_time_machine(const struct request *q, const char *folder)
+{
+    char quoted[CLI_QUOTED_BYTES];
+    const bool is_named_so = fnmatch("*time*machine*", strrchr(folder, '/'), FNM_CASEFOLD) == 0;
+
+    if (!is_named_so || q->args->json || q->limit[0] == '\0')
+        return;
+    fputs("To share it for Time Machine, run: vstackfs folder ", stdout);
+    cli_print_escaped(cli_quote(folder, quoted));
+    puts(" trash=off --time-machine");
 }
 
 /* ---- showing ---- */
@@ -184,6 +219,8 @@ int cli_folder(struct cli_args *a)
     VS_AUTO_FREE char *real = NULL;
     struct stat st;
 
+    if (a->rest_count == 0 && a->time_machine)
+        return cli_fail("--time-machine needs a folder");
     if (a->rest_count == 0)
         return list_folders(a);
     real = realpath(a->rest[0], NULL);
@@ -197,7 +234,12 @@ int cli_folder(struct cli_args *a)
     if (!S_ISDIR(st.st_mode) || strncmp(q.path, ".vstack/", strlen(".vstack/")) == 0)
         return cli_fail("%s: not a folder of the library", a->rest[0]);
     q.inode = st.st_ino;
-    if (a->rest_count > 1 && (read_words(&q) != 0 || change_folder(&q) != 0))
+    if (read_words(&q) != 0 || (a->time_machine && check_time_machine(&q, real) != 0))
         return 1;
-    return show_folder(&q);
+    if ((a->rest_count > 1 && change_folder(&q) != 0) || show_folder(&q) != 0)
+        return 1;
+    if (a->time_machine)
+        return share_for_time_machine(&q, real);
+    offer_time_machine(&q, real);
+    return 0;
 }

@@ -112,6 +112,8 @@ static const struct conf_option options[] = {
       .command = "export" },
     { "--yes", conf_switch, AT(yes), "Do not check that you have a key that remains.",
       .command = "key" },
+    { "--time-machine", conf_switch, AT(time_machine),
+      "Share DIR, which needs a limit, as a backup disk for Macs." },
     { "--forget", conf_switch, AT(forget), "Remove DEST from the status. Its files stay." },
     { "--verify", conf_switch, AT(verify), "Have the nodes read and checksum every fragment." },
     { "--yes", conf_switch, AT(yes), "Accept that rs:K+1 survives only one failed disk.",

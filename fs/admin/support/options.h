@@ -48,6 +48,7 @@ struct cli_args {
     uint64_t mirror_hour; /* or CLI_NOT_GIVEN */
     const char *listen, *web_users, *web_tls, *web_hosts, *unix_user, *role, *at;
     bool insecure_lan, web_manage, end_all;
+    bool time_machine;
     struct {
         const char *option, *folder; /* "read", "write" or "revoke" */
     } grants[CLI_GRANTS_MAX];

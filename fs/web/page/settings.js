@@ -3,6 +3,7 @@ import { accountSections } from "./accounts.js";
 import { heading } from "./activity.js";
 import { ago } from "./answers.js";
 import { chooseDisk } from "./disk-choice.js";
+import { foldersSection } from "./folders.js";
 import { announce, button, byId, messageOf, post, settingRow, settingRows, showForm } from "./forms.js";
 import { peopleSection } from "./people.js";
 import { ask, bytes, make } from "./text.js";
@@ -106,7 +107,8 @@ async function machineSections() {
 async function load() {
   const failure = (/** @type {unknown} */ error) => [note(messageOf(error))];
   const signOut = () => fetch("/sign-out", { method: "POST" }).finally(() => location.replace("/"));
-  const sections = await Promise.all([me.manages ? peopleSection(load).catch(failure) : [], me.manages ? machineSections().catch(failure) : [], me.name ? accountSections(me, load).catch(failure) : []]);
+  const sections = await Promise.all([me.manages ? peopleSection(load).catch(failure) : [],
+    me.manages ? foldersSection(load).catch(failure) : [], me.manages ? machineSections().catch(failure) : [], me.name ? accountSections(me, load).catch(failure) : []]);
   const focused = view.contains(document.activeElement) ? document.activeElement?.id : undefined;
   view.replaceChildren(make("header", {}, make("div", { className: "title" }, make("h1", { textContent: "Settings" })),
     me.name ? button("Sign out", signOut, { id: "sign-out" }) : null), ...sections.flat());
