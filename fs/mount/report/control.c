@@ -536,8 +536,10 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     return -EINVAL;
 }
 
-static bool is_command_of_page(const struct control_command *c)
+static bool is_command_of_page(const struct control_command *c, const struct vs_json *cmd)
 {
+    if (c->verb == CONTROL_FOLDER || c->verb == CONTROL_FOLDERS)
+        return control_folder_is_for_page(cmd);
     return c->verb == CONTROL_SCRUB || (c->verb == CONTROL_NODE_STATE && c->state != NS_NODE_GONE);
 }
 
@@ -549,7 +551,7 @@ static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_
 
     why[0] = '\0';
     r = control_command_read(cmd, &c, why);
-    if (r == 0 && f->is_of_page && !is_command_of_page(&c))
+    if (r == 0 && f->is_of_page && !is_command_of_page(&c, cmd))
         r = vs_explain(-EPERM, why, "the web server may not use the command %s", c.word);
     if (r == 0)
         r = control_do(fs, f, &c, cmd, answer, why);

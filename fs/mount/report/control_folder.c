@@ -102,8 +102,8 @@ static int check_limit(struct vsfs *fs, uint64_t dir, const struct vs_json *comm
         return r;
     return vs_explain(-ENOSPC, why,
                       "the folder has %llu bytes, which is more than this limit; nothing was "
-                      "changed; with --force, writes there fail, and a recorder deletes its "
-                      "oldest files",
+                      "changed; vstackfs folder --force sets it anyway, and a recorder then "
+                      "deletes its oldest files",
                       (unsigned long long)used_bytes);
 }
 
@@ -151,6 +151,24 @@ int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
     return r;
 }
 
+bool control_folder_is_for_page(const struct vs_json *command)
+{
+    static const char *const names[] = { "limit", "mirror", "disks" };
+    const struct vs_json *set = vs_json_get(command, "set");
+
+    return set == NULL || vs_json_unknown_key(set, names, sizeof(names) / sizeof(names[0])) == NULL;
+}
+
+static bool has_storage_setting(const struct vs_json *folder)
+{
+    static const char *const names[] = { "limit", "trash", "redundancy", "mirror", "disks" };
+
+    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++)
+        if (vs_json_get(folder, names[n]) != NULL)
+            return true;
+    return false;
+}
+
 struct listing {
     struct vsfs *fs;
     const struct vs_json *command;
@@ -162,7 +180,8 @@ static int list_folder(void *arg, const struct ns_attr *dir)
     const struct listing *l = arg;
     struct vs_json *folder = vs_json_object();
     int r = describe_folder(l->fs, dir->ino, folder);
-    const bool has_setting = r > 0;
+    const bool has_setting =
+        r > 0 && (has_storage_setting(folder) || !has_flag(l->command, "usage"));
 
     if (has_setting)
         r = add_usage(l->fs, dir->ino, l->command, folder);

@@ -9,7 +9,8 @@
  *       answers with "folders": all that have a setting
  *
  * A folder has "path", "inode" and its own settings, with "trash" and "redundancy". With
- * "usage":true in the command it has "used_bytes", for which a folder without a limit is walked.
+ * "usage":true in the command it has "used_bytes", for which a folder without a limit is walked,
+ * and one that has only grants is not listed.
  *
  * Threads: any that may block. */
 #ifndef VS_FS_MOUNT_REPORT_CONTROL_FOLDER_H
@@ -21,6 +22,9 @@
 int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
                    struct vs_json *answer, char why[VS_WHY_BYTES]);
 int control_folders(struct vsfs *fs, const struct vs_json *command, struct vs_json *answer);
+
+/* Say whether the web server may send this command. It may give nobody access to a folder. */
+bool control_folder_is_for_page(const struct vs_json *command);
 
 /* Set the member "full_folders" of the status, unless it would be empty: each with "path",
  * "limit_bytes" and "used_bytes". It leaves out the paths that the reader may not see. */
