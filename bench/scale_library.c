@@ -8,7 +8,8 @@
  * its fragments are stored by ordinary puts. --for-salvage leaves out the registers of the chunks,
  * which take most of the time.
  *
- * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h). */
+ * scale_library --log DATA RECORDS fills the log of its trash instead (bench/long_log.h).
+ * scale_library --names DATA FILES makes files of one byte in the directory "folder". */
 #include "bench/bench.h"
 #include "bench/long_log.h"
 #include "bench/meta_load.h"
@@ -30,15 +31,16 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define FILE_CHUNKS   1024u
-#define FILE_SEGMENTS (FILE_CHUNKS / MF_SEGMENT_CHUNKS)
-#define FOLDER_FILES  100u
-#define INODE_BATCH   1024u
-#define WIDTH         5u
-#define DISKS_MAX     64u
-#define SMALL_BYTES   192u
-#define RUN_CHUNKS    4u
-#define SPREAD_BYTES  (1u << 20)
+#define FILE_CHUNKS     1024u
+#define FILE_SEGMENTS   (FILE_CHUNKS / MF_SEGMENT_CHUNKS)
+#define FOLDER_FILES    100u
+#define INODE_BATCH     1024u
+#define CREATES_AT_ONCE 512u
+#define WIDTH           5u
+#define DISKS_MAX       64u
+#define SMALL_BYTES     192u
+#define RUN_CHUNKS      4u
+#define SPREAD_BYTES    (1u << 20)
 
 static const struct vs_redundancy scheme = { VS_RED_RS, 3, 2 };
 static const uint8_t zeros[SMALL_BYTES];
@@ -452,6 +454,13 @@ int main(int argc, char **argv)
     if (argc == 4 && strcmp(argv[1], "--log") == 0) {
         meta_open(&l, argv[2]);
         long_log_write(l.meta, argv[2], strtoull(argv[3], NULL, 10));
+        return 0;
+    }
+    if (argc == 4 && strcmp(argv[1], "--names") == 0) {
+        meta_open(&l, argv[2]);
+        (void)meta_load_create(&(struct meta_load){ .meta = l.meta, .window = CREATES_AT_ONCE },
+                               meta_load_mkdir(l.meta, "folder"), strtoul(argv[3], NULL, 10), 1);
+        meta_client_stop(l.meta);
         return 0;
     }
     l.has_records = argc == 5 && strcmp(argv[1], "--records") == 0;

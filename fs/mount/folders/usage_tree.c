@@ -73,9 +73,8 @@ static void name_remove(struct usage_tree *t, struct usage_name **at)
 /* The count stays odd, because inode numbers come in ranges that are powers of two apart. */
 static int buckets_grow(struct usage_tree *t)
 {
-    struct usage_tree grown = *t;
+    struct usage_tree grown = { .bucket_count = t->bucket_count * 2 + BUCKETS_MIN + 1 };
 
-    grown.bucket_count = t->bucket_count * 2 + BUCKETS_MIN + 1;
     grown.buckets = calloc(grown.bucket_count, sizeof(struct usage_name *));
     if (grown.buckets == NULL)
         return -ENOMEM;
@@ -86,7 +85,8 @@ static int buckets_grow(struct usage_tree *t)
         }
     }
     free(t->buckets);
-    *t = grown;
+    t->buckets = grown.buckets;
+    t->bucket_count = grown.bucket_count;
     return 0;
 }
 
