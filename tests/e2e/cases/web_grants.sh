@@ -67,7 +67,7 @@ is_confined() {
         "/api/move?path=$own/New/a.txt&to=$own/Made/b.txt" "/api/delete?path=$own/Made"
     equal "restoring" "$(restore "path=$own/Made") $(get "/file?path=$own/Made/b.txt")" "$own/Made $own/Made/b.txt two"
     responds 200 POST "/api/delete?path=$own/"{Made,New}
-    who=man
+    who="man"
     equal "the reader's top" "$(names /api/list) / $(names "/api/search?q=mp4") / $(names /api/trash)" "Stock / Stock/sea.mp4 / "
     responds 404 GET "/file?path=$own/Raw/cut.mp4"
     refute grep -a secret "$WORK/responses"
@@ -149,6 +149,8 @@ mv "$MNT/Done/Raw" "$clients"
 responds 404 GET "/file?path=Done/Raw/cut.mp4&view=v"
 who=stranger responds 404 GET "$linked"
 mv "$clients/Raw" "$MNT/Done"
+grant Stock write:games
+responds 200 POST "/api/move?path="{"Done/Raw&to=Stock/Raw","Stock/Raw&to=Done/Raw"} # between two grants
 grant Stock read:man
 who=stranger responds 404 GET "$stream"
 equal "after a revocation" "$(names /api/list) $(names "/api/search?q=sea&cached=1")" "Done "
