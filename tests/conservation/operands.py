@@ -101,6 +101,8 @@ ROLES = {
     'trash restore PATH': path_of(paths.deleted_paths),
     'trash policy DIR': path_of(paths.library_folders),
     'redundancy config KEY=VALUE': redundancy_settings,
+    'folder DIR': path_of(paths.library_folders),
+    'folder KEY=VALUE': one_of('limit=1T', 'limit=none', 'disks=home', 'scheme=replicate:3'),
     'prices KEY=VALUE': one_of('month_gb=0.02'),
     'backup FILE': new_file('.backup'),
     'restore FILE': path_of(paths.backups),

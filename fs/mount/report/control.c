@@ -28,10 +28,7 @@
  * fs/mount/alerts/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
  *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
- *                  {"command":"folder"}, {"command":"folders"}: see
- * fs/mount/report/control_folder.h
- *                  {"command":"restoring","inode":N}: no limit of a folder refuses a write to
- *                  this new file until it is closed
+ *                  the commands of fs/mount/report/control_folder.h
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -39,7 +36,6 @@
 #include "common/base/json.h"
 #include "common/base/log.h"
 #include "fs/mount/alerts/alert.h"
-#include "fs/mount/folders/usage.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/metadata_log/meta_copy.h"
@@ -526,21 +522,11 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     case CONTROL_RUN_WORKERS:
         return run_workers(fs, why);
     case CONTROL_FOLDER:
-        return control_folder(fs, c->inode, cmd, answer, why);
     case CONTROL_FOLDERS:
-        return control_folders(fs, cmd, answer);
     case CONTROL_RESTORING:
-        usage_exempt(fs->usage, c->inode);
-        return 0;
+        return control_folder_run(fs, c, cmd, answer, why);
     }
     return -EINVAL;
-}
-
-static bool is_command_of_page(const struct control_command *c, const struct vs_json *cmd)
-{
-    if (c->verb == CONTROL_FOLDER || c->verb == CONTROL_FOLDERS)
-        return control_folder_is_for_page(cmd);
-    return c->verb == CONTROL_SCRUB || (c->verb == CONTROL_NODE_STATE && c->state != NS_NODE_GONE);
 }
 
 static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_json *cmd,
@@ -551,7 +537,7 @@ static int control_run(struct vsfs *fs, struct control_file *f, const struct vs_
 
     why[0] = '\0';
     r = control_command_read(cmd, &c, why);
-    if (r == 0 && f->is_of_page && !is_command_of_page(&c, cmd))
+    if (r == 0 && f->is_of_page && !control_command_is_for_page(&c, cmd))
         r = vs_explain(-EPERM, why, "the web server may not use the command %s", c.word);
     if (r == 0)
         r = control_do(fs, f, &c, cmd, answer, why);

@@ -96,3 +96,16 @@ int control_command_read(const struct vs_json *json, struct control_command *ret
         return vs_explain(-EINVAL, why, "gc: \"yes\" must be true or false; nothing was removed");
     return 0;
 }
+
+bool control_command_is_for_page(const struct control_command *c, const struct vs_json *json)
+{
+    /* The other settings of a folder would give somebody access to it. */
+    static const char *const names[] = { "limit", "mirror", "disks" };
+    const struct vs_json *set = vs_json_get(json, "set");
+
+    if (c->verb == CONTROL_FOLDER && set != NULL)
+        return vs_json_unknown_key(set, names, sizeof(names) / sizeof(names[0])) == NULL;
+    if (c->verb == CONTROL_NODE_STATE)
+        return c->state != NS_NODE_GONE;
+    return c->verb == CONTROL_SCRUB || c->verb == CONTROL_FOLDERS;
+}

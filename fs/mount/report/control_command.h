@@ -48,5 +48,7 @@ struct control_command {
 /* Read a command, which needs all arguments of its verb. -EINVAL: `why` is a sentence. */
 int control_command_read(const struct vs_json *json, struct control_command *ret,
                          char why[VS_WHY_BYTES]);
+/* Say whether the web server may send it (fs/mount/point/page_mark.h). */
+bool control_command_is_for_page(const struct control_command *c, const struct vs_json *json);
 
 #endif

@@ -132,8 +132,8 @@ static int change_settings(struct vsfs *fs, uint64_t dir, const char *path,
     return r;
 }
 
-int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
-                   struct vs_json *answer, char why[VS_WHY_BYTES])
+static int run_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
+                      struct vs_json *answer, char why[VS_WHY_BYTES])
 {
     char path[FOLDER_PATH_BYTES];
     struct vs_json *folder;
@@ -149,14 +149,6 @@ int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
         r = add_usage(fs, dir, command, folder);
     vs_json_set(answer, "folder", folder);
     return r;
-}
-
-bool control_folder_is_for_page(const struct vs_json *command)
-{
-    static const char *const names[] = { "limit", "mirror", "disks" };
-    const struct vs_json *set = vs_json_get(command, "set");
-
-    return set == NULL || vs_json_unknown_key(set, names, sizeof(names) / sizeof(names[0])) == NULL;
 }
 
 static bool has_storage_setting(const struct vs_json *folder)
@@ -192,13 +184,25 @@ static int list_folder(void *arg, const struct ns_attr *dir)
     return r < 0 && r != -ENOENT ? r : 0;
 }
 
-int control_folders(struct vsfs *fs, const struct vs_json *command, struct vs_json *answer)
+static int run_folders(struct vsfs *fs, const struct vs_json *command, struct vs_json *answer)
 {
     struct listing l = { .fs = fs, .command = command, .folders = vs_json_array() };
     const int r = folder_each(fs->meta, list_folder, &l);
 
     vs_json_set(answer, "folders", l.folders);
     return r;
+}
+
+int control_folder_run(struct vsfs *fs, const struct control_command *c,
+                       const struct vs_json *command, struct vs_json *answer,
+                       char why[VS_WHY_BYTES])
+{
+    if (c->verb == CONTROL_FOLDER)
+        return run_folder(fs, c->inode, command, answer, why);
+    if (c->verb == CONTROL_FOLDERS)
+        return run_folders(fs, command, answer);
+    usage_exempt(fs->usage, c->inode);
+    return 0;
 }
 
 void control_folder_add_full(struct vsfs *fs, const struct report_reader *reader,

@@ -7,6 +7,8 @@
  *       "dry_run":true only checks them.
  *   {"command":"folders"}
  *       answers with "folders": all that have a setting
+ *   {"command":"restoring","inode":N}
+ *       no limit refuses a write to this new file until it is closed
  *
  * A folder has "path", "inode" and its own settings, with "trash" and "redundancy". With
  * "usage":true in the command it has "used_bytes", for which a folder without a limit is walked,
@@ -17,14 +19,12 @@
 #define VS_FS_MOUNT_REPORT_CONTROL_FOLDER_H
 
 #include "common/base/json.h"
+#include "fs/mount/report/control_command.h"
 #include "fs/mount/report/reader.h"
 
-int control_folder(struct vsfs *fs, uint64_t dir, const struct vs_json *command,
-                   struct vs_json *answer, char why[VS_WHY_BYTES]);
-int control_folders(struct vsfs *fs, const struct vs_json *command, struct vs_json *answer);
-
-/* Say whether the web server may send this command. It may give nobody access to a folder. */
-bool control_folder_is_for_page(const struct vs_json *command);
+int control_folder_run(struct vsfs *fs, const struct control_command *c,
+                       const struct vs_json *command, struct vs_json *answer,
+                       char why[VS_WHY_BYTES]);
 
 /* Set the member "full_folders" of the status, unless it would be empty: each with "path",
  * "limit_bytes" and "used_bytes". It leaves out the paths that the reader may not see. */

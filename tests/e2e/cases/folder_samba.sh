@@ -7,7 +7,7 @@ fi
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../folder_lib.sh"
 need_root "smbd changes to the user who asks"
-command -v smbd >/dev/null && command -v smbclient >/dev/null || skip "needs the packages samba and smbclient"
+for tool in smbd smbclient; do command -v $tool >/dev/null || skip "$tool is missing (packages samba, smbclient)"; done
 
 server=
 at_exit() {
