@@ -32,6 +32,7 @@ enum control_verb {
     CONTROL_RUN_WORKERS,
     CONTROL_FOLDER,
     CONTROL_FOLDERS,
+    CONTROL_RESTORING,
 };
 
 struct control_command {
@@ -40,12 +41,14 @@ struct control_command {
     /* NULL unless the command has them; `path` is absolute. The texts belong to the JSON. */
     const char *name, *id, *path;
     enum ns_node_state state; /* NODE_STATE */
-    uint64_t inode, from;     /* VERIFY, REPAIR, FOLDER */
+    uint64_t inode, from;     /* VERIFY, REPAIR, FOLDER, RESTORING */
     bool yes;                 /* GC */
 };
 
 /* Read a command, which needs all arguments of its verb. -EINVAL: `why` is a sentence. */
 int control_command_read(const struct vs_json *json, struct control_command *ret,
                          char why[VS_WHY_BYTES]);
+/* Say whether the web server may send it (fs/mount/point/page_mark.h). */
+bool control_command_is_for_page(const struct control_command *c, const struct vs_json *json);
 
 #endif
