@@ -1,6 +1,7 @@
 /* inbox: starts and stops the inbox, and lets lookups wait for a publish. */
 #include "fs/mount/inbox/inbox.h"
 #include "common/base/cleanup.h"
+#include "fs/mount/inbox/lease.h"
 #include "fs/mount/inbox/parts.h"
 #include <errno.h>
 #include <stdlib.h>
@@ -22,6 +23,7 @@ int inbox_start(struct inbox **ret, struct vsfs *fs)
     b->fs = fs;
     pthread_mutex_init(&b->lock, NULL);
     pthread_mutex_init(&b->card_lock, NULL);
+    pthread_mutex_init(&b->all_names.lock, NULL);
     for (size_t n = 0; n < INBOX_TWIN_LOCKS; n++)
         pthread_mutex_init(&b->twin_locks[n], NULL);
     pthread_cond_init(&b->changed, NULL);
@@ -44,12 +46,14 @@ void inbox_quiesce(struct inbox *b)
     struct inbox_task *t;
 
     vs_worker_stop(&b->late_recovery);
-    VS_LOCK_SCOPE(&b->lock);
+    pthread_mutex_lock(&b->lock);
     b->stopping = true;
     vs_list_each (t, &b->waiting, link)
         inbox_task_end_wait(t, false);
     while (b->tasks > 0)
         pthread_cond_wait(&b->changed, &b->lock);
+    pthread_mutex_unlock(&b->lock);
+    inbox_lease_all_names_end(b);
 }
 
 void inbox_stop(struct inbox *b)
@@ -71,6 +75,7 @@ void inbox_stop(struct inbox *b)
     vs_list_each (x, &b->expected, link)
         free(x);
     pthread_mutex_destroy(&b->card_lock);
+    pthread_mutex_destroy(&b->all_names.lock);
     for (size_t n = 0; n < INBOX_TWIN_LOCKS; n++)
         pthread_mutex_destroy(&b->twin_locks[n]);
     pthread_cond_destroy(&b->changed);

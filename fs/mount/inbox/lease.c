@@ -9,16 +9,21 @@
 #include <stdlib.h>
 #include <time.h>
 
-#define CARD_SLOT     INBOX_TWIN_LOCKS
-#define KEY_BYTES_MAX 64 /* A number may shorten a long name. */
-#define POLL_FIRST_NS (2 * VS_NS_PER_MS)
-#define POLL_MAX_NS   (128 * VS_NS_PER_MS)
-#define WAIT_MAX_NS   (3600 * VS_NS_PER_S)
-#define SWEEP_TASK    UINT64_MAX /* in place of an inode number */
+#define CARD_SLOT      INBOX_TWIN_LOCKS
+#define ALL_NAMES_SLOT (CARD_SLOT + 1)
+#define ALL_NAMES_NS   (250 * VS_NS_PER_MS) /* for which the lease of all names is kept */
+#define KEY_BYTES_MAX  64                   /* A number may shorten a long name. */
+#define POLL_FIRST_NS  (2 * VS_NS_PER_MS)
+#define POLL_MAX_NS    (128 * VS_NS_PER_MS)
+#define WAIT_MAX_NS    (3600 * VS_NS_PER_S)
+#define SWEEP_TASK     UINT64_MAX /* in place of an inode number */
+#define ALL_NAMES_TASK (SWEEP_TASK - 1)
 
 static pthread_mutex_t *slot_mutex(struct inbox *b, unsigned slot)
 {
-    VS_ASSERT(slot <= CARD_SLOT);
+    VS_ASSERT(slot <= ALL_NAMES_SLOT);
+    if (slot == ALL_NAMES_SLOT)
+        return &b->all_names.lock;
     return slot == CARD_SLOT ? &b->card_lock : &b->twin_locks[slot];
 }
 
@@ -107,13 +112,47 @@ void inbox_leases_release_stale(struct vsfs *fs)
     for (int n = 0; r == 0 && n < count; n++) {
         const uint64_t slot = leases[n].holder - 1;
 
-        if (leases[n].mount != fs->mount || slot > CARD_SLOT)
+        if (leases[n].mount != fs->mount || slot > ALL_NAMES_SLOT)
             continue;
         VS_LOCK_SCOPE(slot_mutex(fs->inbox, (unsigned)slot)); /* so that it is not in use */
-        r = slot_release(fs, (unsigned)slot);
+        if (slot != ALL_NAMES_SLOT || !fs->inbox->all_names.is_held)
+            r = slot_release(fs, (unsigned)slot);
     }
     if (count < 0 || r < 0)
         sweep_later(fs);
+}
+
+/* The caller holds b->all_names.lock. */
+static void all_names_release_if_due(struct inbox *b)
+{
+    if (!b->all_names.is_ending || b->all_names.users > 0)
+        return;
+    VS_ASSERT(b->all_names.is_held);
+    b->all_names.is_held = b->all_names.is_ending = false;
+    if (slot_release(b->fs, ALL_NAMES_SLOT) < 0)
+        sweep_later(b->fs);
+}
+
+void inbox_lease_all_names_end(struct inbox *b)
+{
+    VS_LOCK_SCOPE(&b->all_names.lock);
+    b->all_names.is_ending = b->all_names.is_held;
+    all_names_release_if_due(b);
+}
+
+static int all_names_end_run(struct vsfs *fs, const struct inbox_settle *unused)
+{
+    (void)unused;
+    inbox_lease_all_names_end(fs->inbox);
+    return 0;
+}
+
+static void all_names_put(struct inbox *b)
+{
+    VS_LOCK_SCOPE(&b->all_names.lock);
+    VS_ASSERT(b->all_names.users > 0);
+    b->all_names.users--;
+    all_names_release_if_due(b);
 }
 
 void inbox_lease_close(struct inbox_lease *lease)
@@ -122,7 +161,9 @@ void inbox_lease_close(struct inbox_lease *lease)
 
     if (fs == NULL)
         return;
-    if (lease->mount != 0 && slot_release(fs, lease->slot) < 0)
+    if (lease->shares_all_names)
+        all_names_put(fs->inbox);
+    else if (lease->mount != 0 && slot_release(fs, lease->slot) < 0)
         sweep_later(fs);
     pthread_mutex_unlock(slot_mutex(fs->inbox, lease->slot));
     *lease = (struct inbox_lease){ 0 };
@@ -137,18 +178,48 @@ static bool is_stopping(struct inbox *b)
 }
 
 /* -EAGAIN: another mount has the lease, or this one must first renew its own. */
-static int lease_try(struct inbox_lease *lease, uint64_t byte)
+static int slot_take(struct vsfs *fs, unsigned slot, uint64_t first, uint64_t last)
 {
-    const struct file_lock lock = { .first = byte, .last = byte, .type = FILE_LOCK_EXCLUSIVE };
-    const int r = lock_send(lease->fs, lease->slot, lock);
+    const struct file_lock lock = { .first = first, .last = last, .type = FILE_LOCK_EXCLUSIVE };
+    const int r = lock_send(fs, slot, lock);
 
     if (r == -EBUSY || r == -ESTALE)
         return -EAGAIN;
+    if (r < 0)
+        sweep_later(fs);
+    return r;
+}
+
+static int lease_try(struct inbox_lease *lease, uint64_t byte)
+{
+    const int r = slot_take(lease->fs, lease->slot, byte, byte);
+
     if (r == 0)
         lease->mount = lease->fs->mount;
-    else
-        sweep_later(lease->fs);
     return r;
+}
+
+static int all_names_get(struct inbox_lease *lease)
+{
+    const struct inbox_task end = {
+        .fn = all_names_end_run, .s = { .ino = ALL_NAMES_TASK, .at = { .dir = ALL_NAMES_TASK } }
+    };
+    struct inbox *b = lease->fs->inbox;
+
+    VS_LOCK_SCOPE(&b->all_names.lock);
+    if (!b->all_names.is_held) {
+        const int r = slot_take(b->fs, ALL_NAMES_SLOT, 0, UINT32_MAX);
+
+        if (r < 0)
+            return r;
+        b->all_names.is_held = true;
+        /* An inbox that stops runs no further task. */
+        b->all_names.is_ending = inbox_task_start(b, &end, ALL_NAMES_NS) < 0 || is_stopping(b);
+    }
+    b->all_names.users++;
+    lease->shares_all_names = true;
+    lease->mount = b->fs->mount;
+    return 0;
 }
 
 static int lease_wait(struct inbox_lease *lease, uint64_t byte)
@@ -190,9 +261,15 @@ int inbox_lease_name(struct vsfs *fs, struct inbox_name at, struct inbox_lease *
     int r;
 
     lease_begin(fs, hash % INBOX_TWIN_LOCKS, lease);
-    /* A name is published within a few requests, so the only mount saves two entries per file. */
-    r = fs->mount != 0 ? has_other_mounts(fs) : 0;
-    return r <= 0 ? r : lease_wait(lease, hash);
+    if (fs->mount == 0)
+        return 0;
+    r = has_other_mounts(fs);
+    if (r == 0)
+        r = all_names_get(lease);
+    if (r != 1 && r != -EAGAIN)
+        return r;
+    inbox_lease_all_names_end(fs->inbox); /* It would keep this thread out, too. */
+    return lease_wait(lease, hash);
 }
 
 int inbox_lease_card(struct vsfs *fs, struct inbox_name at, bool waits, struct inbox_lease *lease)

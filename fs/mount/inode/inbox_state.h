@@ -108,6 +108,11 @@ struct inbox {
     /* These belong to fs/mount/inbox/lease.h, and are taken in this order, outside `lock`. */
     pthread_mutex_t card_lock;
     pthread_mutex_t twin_locks[INBOX_TWIN_LOCKS];
+    struct {
+        pthread_mutex_t lock;
+        unsigned users;
+        bool is_held, is_ending; /* ending: its last user releases it */
+    } all_names;
     pthread_cond_t changed; /* signalled when a task or a publish has ended */
     bool stopping;
     unsigned tasks; /* number of tasks, waiting ones included; the stop waits for them */

@@ -1,5 +1,8 @@
 /* Rules of fs/mount/inbox/twin.c and twin_index.c: no two names differ only in case. */
+#include "common/base/cleanup.h"
+#include "fs/mount/inbox/lease.h"
 #include "fs/mount/inbox/parts.h"
+#include "meta/names/file_lock.h"
 #include "tests/support/meta_fail.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
@@ -140,6 +143,136 @@ static void a_large_directory_is_read_once(void **state)
     assert_false(has_asked_more);
 }
 
+/* ---- a second mount ---- */
+
+#define OWN_MOUNT   7
+#define OTHER_MOUNT 8
+
+static void mount_entry(struct vsfs *fs, enum ns_entry_kind kind, uint64_t mount)
+{
+    assert_int_equal(vsfs_change(fs, &(struct ns_entry){ .kind = kind, .mount = mount }, NULL), 0);
+}
+
+static void become_only_mount(struct names_rig *r)
+{
+    r->fs->meta = meta_fail_new(r->fs->meta, r->fs->exec);
+    r->fs->mount = OWN_MOUNT;
+    mount_entry(r->fs, NS_E_MOUNT, OWN_MOUNT);
+}
+
+/* Let the other mount take or release all leases. */
+static int other_mount_lock(struct vsfs *fs, enum file_lock_type type)
+{
+    const struct file_lock lock = {
+        .mount = OTHER_MOUNT, .holder = 1, .last = FILE_LOCK_END, .type = type
+    };
+    __attribute__((cleanup(vs_buf_close))) struct vs_buf value = { 0 };
+    struct ns_entry e = { .kind = NS_E_LOCK, .ino = INBOX };
+
+    assert_int_equal(file_locks_encode(&lock, 1, &value), 0);
+    e.value = value.data;
+    e.value_len = value.len;
+    return vsfs_change(fs, &e, NULL);
+}
+
+struct newcomer {
+    struct vsfs *fs;
+    bool outlasts_lease; /* The first mount is frozen until its lease has expired. */
+    bool has_run, has_published;
+};
+
+/* A second mount starts, and publishes "clip" if it gets the lease and finds no twin. */
+static void newcomer_publish(void *arg)
+{
+    struct newcomer *n = arg;
+    const struct names_caller root = { 0 };
+    struct ns_attr attr;
+
+    n->has_run = true;
+    mount_entry(n->fs, NS_E_MOUNT, OTHER_MOUNT);
+    if (n->outlasts_lease)
+        mount_entry(n->fs, NS_E_MOUNT_END, OWN_MOUNT);
+    if (other_mount_lock(n->fs, FILE_LOCK_EXCLUSIVE) == 0) {
+        n->has_published = inbox_stat(n->fs, inbox_name(ROOT, "CLIP", 4), &attr) == -ENOENT;
+        if (n->has_published)
+            assert_int_equal(
+                names_make_with(n->fs, &root, ROOT, "clip", 4, S_IFIFO | 0644, 0, NULL, 0, &attr),
+                0);
+        assert_int_equal(other_mount_lock(n->fs, FILE_LOCK_NONE), 0);
+    }
+    if (n->outlasts_lease)
+        mount_entry(n->fs, NS_E_MOUNT, OWN_MOUNT);
+}
+
+static struct newcomer check_newcomer_after(unsigned requests, bool outlasts_lease)
+{
+    struct names_rig rig, *r = &rig;
+    struct newcomer newcomer = { .outlasts_lease = outlasts_lease };
+
+    names_rig_open(r);
+    become_only_mount(r);
+    newcomer.fs = r->fs;
+    names_rig_put(r, INBOX, "CLIP", ""); /* An empty file waits. */
+    names_rig_settle(r);
+    meta_fail_interleave(r->fs->meta, requests, newcomer_publish, &newcomer);
+    (void)inbox_publish(r->fs, "CLIP");
+    meta_fail_interleave(r->fs->meta, 0, NULL, NULL);
+    for (unsigned n = 0; n < 3; n++)
+        names_rig_advance(r, INBOX_EMPTY_WAIT_S + 1);
+    assert_int_equal(names_rig_kind(r, ROOT, "CLIP"),
+                     newcomer.has_published ? NAMES_NONE : NAMES_STORED);
+    assert_int_equal(name_count(r, INBOX), 0);
+    names_rig_close(r);
+    return newcomer;
+}
+
+static void a_mount_that_starts_at_any_moment_of_a_publish_makes_no_twin(void **state)
+{
+    (void)state;
+    for (int outlasts_lease = 0; outlasts_lease <= 1; outlasts_lease++) {
+        struct newcomer newcomer;
+        unsigned requests = 0, wins = 0;
+
+        do {
+            newcomer = check_newcomer_after(requests++, outlasts_lease);
+            wins += newcomer.has_published;
+        } while (newcomer.has_run);
+        assert_in_range(wins, 1, requests - 1);
+    }
+}
+
+static void the_only_mount_takes_one_lease_for_a_run_of_files(void **state)
+{
+    struct names_rig *r = *state;
+
+    become_only_mount(r);
+    names_rig_put(r, INBOX, "a", "one");
+    names_rig_settle(r);
+    meta_fail_changes(r->fs->meta, NS_E_LOCK, -EIO);
+    names_rig_put(r, INBOX, "b", "two");
+    names_rig_settle(r);
+    names_rig_check(r, ROOT, "b", "two");
+    meta_fail_changes(r->fs->meta, NS_E_LOCK, 0);
+    mount_entry(r->fs, NS_E_MOUNT, OTHER_MOUNT);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), -EBUSY);
+    names_rig_advance(r, 1);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), 0);
+}
+
+static void the_lease_of_all_names_ends_with_its_last_user_once_there_is_another_mount(void **state)
+{
+    struct names_rig *r = *state;
+    struct inbox_lease lease = { 0 };
+
+    become_only_mount(r);
+    assert_int_equal(inbox_lease_name(r->fs, inbox_name(INBOX, "a", 1), &lease), 0);
+    mount_entry(r->fs, NS_E_MOUNT, OTHER_MOUNT);
+    names_rig_advance(r, 1);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), -EBUSY);
+    inbox_lease_close(&lease);
+    assert_int_equal(other_mount_lock(r->fs, FILE_LOCK_EXCLUSIVE), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -151,6 +284,9 @@ int main(void)
         NAMES_TEST(renamed_and_removed_names_are_noticed),
         NAMES_TEST(a_directory_follows_a_new_spelling_of_its_counterpart),
         NAMES_TEST(a_large_directory_is_read_once),
+        cmocka_unit_test(a_mount_that_starts_at_any_moment_of_a_publish_makes_no_twin),
+        NAMES_TEST(the_only_mount_takes_one_lease_for_a_run_of_files),
+        NAMES_TEST(the_lease_of_all_names_ends_with_its_last_user_once_there_is_another_mount),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
