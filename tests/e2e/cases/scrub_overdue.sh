@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
 # A machine that is off at night is scrubbed by day. The result of a pass survives a restart, and ends with the next pass.
 # A scrub that stays overdue is a problem, which its remedy ends.
-. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../cluster_lib.sh"
 
 by_day=(--scrub-window "$(date -d '+3 hours' +%H:%M)-$(date -d '+6 hours' +%H:%M)")
 scrub_line_has() { reported vs status --mount "$MNT" | finds -E "^  scrub .*$1"; }
 
-# age_scrubs DAYS DAYS_OF_USE: the last pass of each node was so long ago (docs/FORMAT.md, `scrub`).
+# age_scrubs DAYS DAYS_OF_USE [NODE]: the last pass of each node, or of this one, was so long ago (docs/FORMAT.md, `scrub`).
 age_scrubs() {
-    python3 - "$@" "$DATA"/nodes/n*/scrub <<'END'
+    # shellcheck disable=SC2086  # a pattern
+    python3 - "$1" "$2" "$DATA"/nodes/${3:-n*}/scrub <<'END'
 import struct, sys
 for path in sys.argv[3:]:
     block = bytearray(open(path, 'rb').read())
@@ -61,3 +62,26 @@ scrub_as_advised() {
     PATH=$(dirname "$VSTACKFS"):$PATH reported bash -c "${command%% --mount *} --mount '$MNT'"
 }
 cured_by scrub_overdue scrub_as_advised
+vs_umount
+
+echo "== in a cluster, the mount and the replicas report it"
+DATA=$CASE_DIR/cluster
+cl_up --metas 1 --nodes 3 "${by_day[@]}"
+make_bytes "$MNT/video.bin" $((9 * MIB))
+vs scrub --wait --mount "$MNT"
+mapfile -d '' node_command <"/proc/$(node_pid n2)/cmdline"
+cl_kill9 n2
+age_scrubs 200 20 n2
+setpriv --pdeathsig KILL "$VSTACK_NODE" "${node_command[@]:1}" --scrub-rate 10 >>"$WORK/n2.log" 2>&1 &
+slow_node=$!
+names_n2() { [ "$(problems_of scrub_overdue | jq -c 'map([.state, .nodes])')" = '[["degraded",["n2"]]]' ]; }
+await "$PATIENCE_S" names_n2
+STATUS_OF=$DATA/cluster.json await "$PATIENCE_S" names_n2
+command=$(remedy_of scrub_overdue 'scrub --wait n2')
+kill "$slow_node"
+wait "$slow_node"
+cl_up "${by_day[@]}"
+await "$PATIENCE_S" node_is n2 up
+PATH=$(dirname "$VSTACKFS"):$PATH bash -c "${command%% --mount *} --mount '$MNT'"
+await "$PATIENCE_S" lacks_problem scrub_overdue
+STATUS_OF=$DATA/cluster.json await "$PATIENCE_S" lacks_problem scrub_overdue
