@@ -17,11 +17,11 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/inbox/card_attrs.h"
 #include "fs/mount/inbox/card_folder.h"
 #include "fs/mount/inbox/card_rules.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/inode/notify.h"
-#include "fs/mount/tree/file_acl.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -184,37 +184,6 @@ static int card_has_waiting_file(const struct card *c)
 
 /* ---- publishing it ---- */
 
-/* A new directory has inherited its group and ACL, which may admit more users than those of `like`.
- * Its counterpart follows these changes. */
-static int source_dir_copy_access(struct vsfs *fs, const struct ns_attr *like,
-                                  const struct ns_attr *dir)
-{
-    __attribute__((cleanup(vs_buf_close))) struct vs_buf acl = { 0 }, inherited = { 0 };
-    const struct ns_entry change = {
-        .kind = NS_E_SETATTR, .ino = dir->ino, .set = NS_SET_GID, .attr = *like
-    };
-    struct ns_entry set_acl = { .kind = NS_E_SETXATTR,
-                                .ino = dir->ino,
-                                .name = ACL_ACCESS_XATTR,
-                                .name_len = strlen(ACL_ACCESS_XATTR) };
-    int r = dir->gid != like->gid ? vsfs_change(fs, &change, NULL) : 0;
-
-    if (r == 0)
-        r = file_acl_load(fs, like, NS_F_ACL, &acl);
-    if (r == 0)
-        r = file_acl_load(fs, dir, NS_F_ACL, &inherited);
-    if (r < 0)
-        return r;
-    if (acl.len == inherited.len &&
-        (acl.len == 0 || memcmp(acl.data, inherited.data, acl.len) == 0))
-        return 0;
-    if (acl.len == 0)
-        set_acl.kind = NS_E_REMOVEXATTR;
-    set_acl.value = acl.data;
-    set_acl.value_len = acl.len;
-    return vsfs_change(fs, &set_acl, NULL);
-}
-
 /* Make a directory like `e` in the inbox. The journal makes its counterpart in the library. */
 static int source_dir_make(struct vsfs *fs, struct card_entry *e, struct inbox_name at)
 {
@@ -231,8 +200,10 @@ static int source_dir_make(struct vsfs *fs, struct card_entry *e, struct inbox_n
         at = inbox_name(at.dir, name, at.len);
         if (r >= 0)
             r = inbox_dir_make(fs, &owner, at, e->attr.mode, &dir);
-        if (r == 0)
-            r = source_dir_copy_access(fs, &e->attr, &dir);
+        if (r == 0) {
+            e->new_source = dir;
+            r = card_attrs_copy_access(fs, &e->attr, &dir);
+        }
     }
     if (r == -EEXIST) /* A user has just made it. */
         r = inbox_stat(fs, at, &dir);
@@ -262,6 +233,12 @@ static int card_make_sources(struct card *c, unsigned number)
             r = source_dir_make(c->fs, e, inbox_name_numbered(e->at, number));
         else
             r = source_dir_make(c->fs, e, inbox_name(parent, e->at.text, e->at.len));
+    }
+    for (size_t n = 0; r == 0 && n < card_entry_count(c); n++) {
+        const struct card_entry *e = card_entry(c, n);
+
+        if (e->new_source.ino != 0)
+            r = card_attrs_copy_rest(c->fs, &e->attr, &e->new_source);
     }
     /* A file that a crash leaves in "NAME (2)" is the rest of the card of that very name. */
     if (r == 0 && number > 1)

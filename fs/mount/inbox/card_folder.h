@@ -13,8 +13,9 @@ struct card_entry {
     size_t parent; /* index of its directory */
     /* of a directory: its counterpart in the folder that was compared last, or 0 */
     uint64_t library_dir;
-    uint64_t source_dir;    /* of a directory: where in the inbox its files are published from */
-    struct inbox_look look; /* of a file: the result of the last comparison */
+    uint64_t source_dir;       /* of a directory: where in the inbox its files are published from */
+    struct ns_attr new_source; /* of `source_dir` if it was made for this card; otherwise zeroed */
+    struct inbox_look look;    /* of a file: the result of the last comparison */
 };
 
 struct card {
