@@ -15,6 +15,8 @@ action=$1 unit=$2
 record=/var/lib/vstack-units/$unit
 settings="/etc/vstack/mount.conf"
 environment=/run/vstack-units/$unit
+options='' newline='
+'
 
 # mount_units PATH: print the mount units that systemd knows for PATH and its parents.
 mount_units() {
@@ -27,13 +29,23 @@ mount_units() {
     done
 }
 
-# require_disk PATH: mount the disks of PATH, or fail, after which systemd tries again.
+# refuse REASON: fail, after which systemd tries again. The receivers of a mount get an alert.
+refuse() {
+    printf '%s\n' "$1" >&2
+    if [ "$unit" = vstackfs.service ]; then
+        set -f
+        IFS=$newline
+        # shellcheck disable=SC2086  # one option per line
+        PATH="@BIN@:$PATH" vstackfs --not-started "$1" $options --data "$data" "${MOUNTPOINT:-}" || :
+    fi
+    exit 1
+}
+
+# require_disk PATH: mount the disks of PATH, or refuse.
 require_disk() {
     for name in $(mount_units "$1"); do
-        systemctl -q is-active -- "$name" || systemctl start -- "$name" || {
-            printf '%s\n' "the disk of $1 is not mounted; see: systemctl status '$name'" >&2
-            exit 1
-        }
+        systemctl -q is-active -- "$name" || systemctl start -- "$name" ||
+            refuse "the disk of $1 is not mounted; see: systemctl status '$name'"
     done
 }
 
@@ -76,10 +88,8 @@ check_settings() {
         ;;
     esac
     [ "$unit" = vstackfs.service ] || return 0
-    PATH="@BIN@:$PATH" vstackfs --check-settings "$settings" || has_library || {
-        printf '%s\n' "no library was created; correct the mistakes in $settings, which \`vstackfs doctor\` lists" >&2
-        exit 1
-    }
+    PATH="@BIN@:$PATH" vstackfs --check-settings "$settings" || has_library ||
+        refuse "no library was created; correct the mistakes in $settings, which \`vstackfs doctor\` lists"
 }
 
 # The disks of an existing library need not be in its options (fs/mount/start/known_mounts.h).
@@ -96,8 +106,7 @@ prepare() {
     await_recorded_disks
     for_disk=require_disk existing=''
     if would_be_second_library "$@" && is_empty "$data"; then
-        printf '%s\n' "$data holds no library, and $unit has mounted the one in $(tail -n 1 "$record") before; correct DATA in its settings. For a new, empty library instead, delete $record" >&2
-        exit 1
+        refuse "$data holds no library, and $unit has mounted the one in $(tail -n 1 "$record") before; correct DATA in its settings. For a new, empty library instead, delete $record"
     fi
     if was_started || would_be_second_library "$@"; then
         for_disk=await_disk existing=--existing
@@ -118,8 +127,7 @@ prepare() {
         vstack-node@*) remedy='vstackfs node replace' ;;
         *) remedy='vstackfs recover' ;;
         esac
-        printf '%s\n' "$data is empty, but $unit has used it before; mount its disk. If that is lost, run: $remedy" >&2
-        exit 1
+        refuse "$data is empty, but $unit has used it before; mount its disk. If that is lost, run: $remedy"
     fi
     [ -n "$existing" ] || [ "$owner" = root ] || install -d -o "$owner" -g "$owner" -- "$data"
 }

@@ -50,6 +50,7 @@ struct mounting {
     char log[DATA_PATH_BYTES + 16]; /* path of the log file; "" if the log goes to the terminal */
     char why[VS_WHY_BYTES];
     struct alerts *alerts;
+    bool is_attended; /* A person sees why there is no mount. */
 };
 
 /* ---- going to the background ---- */
@@ -82,7 +83,6 @@ static int mount_background(struct mounting *m, int *ret_code)
     int link;
     pid_t pid;
 
-    m->tell_fd = -1;
     if (m->options.fs.foreground)
         return 0;
     pid = vs_child_fork(SOCK_STREAM, &link);
@@ -126,9 +126,18 @@ static int mount_print_refusal(const struct mounting *m)
                     m->why);
 }
 
-/* Report why there is no mount: to the user, and to the log if that is a file. */
-static int mount_refuse(struct mounting *m)
+/* With -EBUSY another process has mounted the library, or works on it. */
+static void mount_alert_refusal(const struct mounting *m, int error)
 {
+    if (!m->is_attended && error != -EBUSY)
+        alerts_report_not_mounted(&m->options.alerts, m->why);
+}
+
+/* Report why there is no mount: to the receivers of alerts, to the user, and to the log if that is
+ * a file. The user comes after the alert, because the data directory is locked meanwhile. */
+static int mount_refuse(struct mounting *m, int error)
+{
+    mount_alert_refusal(m, error);
     if (m->tell_fd < 0)
         return mount_print_refusal(m);
     if (m->log[0] != '\0')
@@ -329,7 +338,7 @@ static int mount_serve(struct mounting *m, int link)
     if (r == 0)
         r = mount_session(m);
     if (r < 0)
-        return mount_refuse(m);
+        return mount_refuse(m, r);
     if (m->tell_fd >= 0) { /* Only now; see on_mounted() in fs/daemon/supervisor.c. */
         setsid();
         close(m->tell_fd);
@@ -351,11 +360,11 @@ static int mount_first_worker(struct mounting *m, int link)
 
     /* This starts a thread, so it must follow the fork. */
     if (alerts_new(&m->alerts, &m->options.alerts, m->why) < 0)
-        return mount_refuse(m);
+        return mount_refuse(m, -ENOMEM);
     m->fs.alerts = m->alerts;
     r = vsfs_start_locked(&m->fs, &m->data, m->why);
     if (r < 0) {
-        const int code = mount_refuse(m);
+        const int code = mount_refuse(m, r);
 
         return r == -VS_EFORGOT ? sd_notify_refusal_status() : code;
     }
@@ -392,19 +401,20 @@ static int mount_supervise(struct mounting *m, int argc, char **argv)
     worker_set_limits();
     mount_log_to_file(m);
     log_file_on_hangup();
-    if (data_dir_lock(&m->data, &m->fs, m->why) < 0)
-        return mount_refuse(m);
+    r = data_dir_lock(&m->data, &m->fs, m->why);
+    if (r < 0)
+        return mount_refuse(m, r);
     r = supervisor_fork(&supervisor, &config);
     if (r < 0) {
         snprintf(m->why, sizeof(m->why), "cannot start a process: %s", vs_err_text(r));
-        return mount_refuse(m);
+        return mount_refuse(m, r);
     }
     if (supervisor == NULL)
         return mount_first_worker(m, r);
     key_source_wipe(&m->options.key);
-    r = supervisor_run(supervisor, m->why);
+    r = supervisor_run(supervisor);
     data_dir_close(&m->data, &m->fs);
-    return m->why[0] != '\0' ? mount_refuse(m) : r;
+    return r;
 }
 
 /* Serve `mount -o remount`: change the flags of a running mount. Everything else needs a new
@@ -436,6 +446,37 @@ static int mount_read_key(struct mounting *m)
     return key_source_read(&m->options.key, m->options.fs.encrypt && !is_known, m->why);
 }
 
+/* Returns the exit code. */
+static int mount_start(struct mounting *m, int argc, char **argv)
+{
+    int code = 1, r = mount_point_prepare(m->options.fs.mountpoint, m->why);
+
+    m->is_attended = isatty(STDERR_FILENO) == 1;
+    m->tell_fd = -1;
+    if (r >= 0)
+        r = data_claim_check(&m->options.fs, m->why);
+    if (r >= 0)
+        r = mount_read_key(m);
+    if (r < 0)
+        return mount_refuse(m, r);
+    if (mount_background(m, &code) == 0)
+        code = mount_supervise(m, argc, argv);
+    return code;
+}
+
+int mount_not_started_main(const char *reason, int argc, char **argv)
+{
+    VS_AUTO_FREE struct mount_options *options = calloc(1, sizeof(*options));
+    char why[VS_WHY_BYTES];
+
+    if (options == NULL)
+        return cli_fail("out of memory");
+    if (mount_options_parse(options, argc, argv, why) < 0)
+        return cli_fail("%s", why);
+    alerts_report_not_mounted(&options->alerts, reason);
+    return 0;
+}
+
 int mount_main(int argc, char **argv)
 {
     struct mounting *m = calloc(1, sizeof(*m));
@@ -447,11 +488,8 @@ int mount_main(int argc, char **argv)
         mount_print_refusal(m);
     else if ((m->options.flags & MOUNT_FLAG_REMOUNT) != 0)
         code = mount_remount(&m->options);
-    else if (mount_point_prepare(m->options.fs.mountpoint, m->why) < 0 ||
-             data_claim_check(&m->options.fs, m->why) < 0 || mount_read_key(m) < 0)
-        mount_print_refusal(m);
-    else if (mount_background(m, &code) == 0)
-        code = mount_supervise(m, argc, argv);
+    else
+        code = mount_start(m, argc, argv);
     alerts_free(m->alerts);
     key_source_wipe(&m->options.key);
     free(m);

@@ -108,6 +108,8 @@ char *mount_greet(struct vsfs *fs, const struct data_dir *data)
     if (read_only > 0 && read_only <= up && !fs->opt.read_only)
         fprintf(out, "V-Stack: %u of %u nodes are read-only; see vstackfs status --mount %s\n",
                 read_only, fs->stores.count, cli_quote(fs->opt.mountpoint, mnt));
+    if (fs->opt.cache_dir != NULL && fs->disk == NULL)
+        fputs("V-Stack: the library is mounted without --cache-dir; the log says why\n", out);
     if (alerts_setup_error(fs->alerts) != NULL)
         fprintf(out, "V-Stack: a receiver of alerts cannot be used: %s\n",
                 alerts_setup_error(fs->alerts));

@@ -325,10 +325,7 @@ static void on_mounted(struct supervisor *s)
      * waits for its mount. */
     if (!s->config.options->fs.foreground)
         setsid();
-    if (supervisor_start_page(s, &page) < 0) {
-        stop(s);
-        return;
-    }
+    supervisor_start_page(s, &page);
     s->listener = restart_socket_listen(&s->identity);
     if (s->listener < 0)
         vs_warn("mount %s: no socket for vstackfs restart: %s -> an upgrade needs a new mount",
@@ -346,11 +343,9 @@ static void on_replaced(struct supervisor *s)
 {
     VS_AUTO_FREE char *page = NULL;
 
-    if (s->is_upgrading && s->page.pid != 0 && !s->is_stopping) {
+    if ((s->is_upgrading || s->page_retry_ns != 0) && !s->is_stopping) {
         vs_child_end(&s->page);
-        if (supervisor_start_page(s, &page) < 0)
-            vs_error("mount %s: %s -> no web page until the next mount", mountpoint(s), s->why);
-        s->why[0] = '\0';
+        supervisor_start_page(s, &page);
     }
     s->is_upgrading = false;
     restart_finish(s, s->restart_failure[0] != '\0' ? s->restart_failure : NULL);
@@ -431,6 +426,19 @@ static int64_t enforce_watchdog(struct supervisor *s)
     return now_ns() + limit_ns / 16;
 }
 
+/* Returns when to call this again, or 0. The next worker that is ready tries it, too. */
+static int64_t retry_page(struct supervisor *s)
+{
+    const bool is_serving = s->current.pid != 0 && s->current.ready_ns != 0 && !s->is_stopping;
+    VS_AUTO_FREE char *lines = NULL;
+
+    if (!is_serving || s->page_retry_ns == 0)
+        return 0;
+    if (s->page_retry_ns <= now_ns())
+        supervisor_start_page(s, &lines);
+    return s->page_retry_ns;
+}
+
 /* Do what is due, and return the milliseconds until the next deadline, or -1. */
 static int run_timers(struct supervisor *s)
 {
@@ -441,6 +449,7 @@ static int run_timers(struct supervisor *s)
     next_ns = earlier(s->start_ns, enforce(&s->current, s->current.deadline_ns));
     next_ns = earlier(next_ns, enforce(&s->next, s->next.deadline_ns));
     next_ns = earlier(next_ns, enforce_watchdog(s));
+    next_ns = earlier(next_ns, retry_page(s));
     if (next_ns == 0)
         return -1;
     next_ns = (next_ns - now_ns()) / VS_NS_PER_MS + 1;
@@ -469,12 +478,10 @@ static void step(struct supervisor *s)
         restart_begin(s);
 }
 
-int supervisor_run(struct supervisor *s, char why[VS_WHY_BYTES])
+int supervisor_run(struct supervisor *s)
 {
     int code;
 
-    s->why = why;
-    why[0] = '\0';
     while (!s->is_done)
         step(s);
     supervisor_close_fd(&s->listener);
@@ -486,7 +493,7 @@ int supervisor_run(struct supervisor *s, char why[VS_WHY_BYTES])
     /* After a failure the dead mount stays, because media servers forget an empty library. */
     if (s->is_stopping)
         unmount_if_ours(s);
-    code = why[0] != '\0' ? 1 : s->exit_code;
+    code = s->exit_code;
     crypt_key_free(s->key);
     free(s);
     return code;

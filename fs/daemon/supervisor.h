@@ -36,9 +36,8 @@ struct supervisor;
 /* Fork the first worker; call this before any thread is started. In the worker *ret is NULL, and
  * the result is its end of the link (fs/daemon/link.h). Negative errno. */
 int supervisor_fork(struct supervisor **ret, const struct supervisor_config *config);
-/* Supervise until the mount ends, free `s`, and return the exit code. `why` is "", or the reason
- * why there was no mount, if the worker has not reported that. */
-int supervisor_run(struct supervisor *s, char why[VS_WHY_BYTES]);
+/* Supervise until the mount ends, free `s`, and return the exit code. */
+int supervisor_run(struct supervisor *s);
 
 /* In a new worker: die with the process at the other end of the link. */
 void supervisor_bind_worker(int link);

@@ -20,6 +20,7 @@
 #define STAT_BYTES_MAX 4096
 #define REAP_WAIT_MS   100
 #define REAP_KILL_MS   10000
+#define PAGE_RETRY_NS  (10 * VS_NS_PER_S)
 
 void supervisor_close_fd(int *fd)
 {
@@ -189,10 +190,27 @@ void supervisor_collect(struct supervisor *s)
 
 /* ---- the web page ---- */
 
-int supervisor_start_page(struct supervisor *s, char **ret_lines)
+static void note_page_failure(struct supervisor *s, const char *why, char **ret_lines)
+{
+    struct handover_header *header = handover_header();
+    const bool is_known =
+        header->has_page_error && strncmp(header->page_error, why, HANDOVER_ERROR_BYTES - 1) == 0;
+
+    s->page_retry_ns = vs_now_ns(&vs_clock_system) + PAGE_RETRY_NS;
+    if (is_known)
+        return;
+    header->has_page_error = false;
+    snprintf(header->page_error, HANDOVER_ERROR_BYTES, "%.*s", HANDOVER_ERROR_BYTES - 1, why);
+    header->has_page_error = true;
+    vs_error("mount %s: %s -> no web page; retrying", s->config.options->fs.mountpoint, why);
+    if (asprintf(ret_lines, "V-Stack: the library is mounted without its web page: %s\n", why) < 0)
+        *ret_lines = NULL;
+}
+
+void supervisor_start_page(struct supervisor *s, char **ret_lines)
 {
     const struct mount_options *o = s->config.options;
-    char usual[USERS_PATH_BYTES], program[FD_PATH_BYTES];
+    char usual[USERS_PATH_BYTES], program[FD_PATH_BYTES], why[VS_WHY_BYTES];
     VS_AUTO_FREE char *listen = NULL;
     struct web_config config = { .mountpoint = o->fs.mountpoint,
                                  .listen = o->web,
@@ -202,25 +220,26 @@ int supervisor_start_page(struct supervisor *s, char **ret_lines)
                                  .manages = o->web_manage,
                                  .hosts = o->web_hosts,
                                  .tls = o->web_tls };
-    int r, host_len;
+    int host_len;
 
     *ret_lines = NULL;
     if (o->web == NULL || o->web[0] == '\0')
-        return 0;
+        return;
     host_len = strrchr(o->web, ':') != NULL ? (int)(strrchr(o->web, ':') - o->web) : 0;
     if (s->page_port != 0 && asprintf(&listen, "%.*s:%u", host_len, o->web, s->page_port) >= 0)
         config.listen = listen; /* The option may name port 0. */
     users_default_path(usual);
     snprintf(program, sizeof(program), "/proc/self/fd/%d", s->program_fd);
-    r = web_child_start(&s->page, program, &config, &s->page_port, s->why);
-    if (r < 0)
-        return r;
-    if (s->why[0] != '\0')
-        vs_warn("mount %s: %s", config.mountpoint, s->why);
+    if (web_child_start(&s->page, program, &config, &s->page_port, why) < 0) {
+        note_page_failure(s, why, ret_lines);
+        return;
+    }
+    s->page_retry_ns = 0;
+    handover_header()->has_page_error = false;
+    if (why[0] != '\0')
+        vs_warn("mount %s: %s", config.mountpoint, why);
     if (asprintf(ret_lines, "V-Stack: the web page is at http%s://%.*s:%u/\n%s%s",
-                 config.tls != NULL ? "s" : "", host_len, o->web, s->page_port, s->why,
-                 s->why[0] != '\0' ? "\n" : "") < 0)
+                 config.tls != NULL ? "s" : "", host_len, o->web, s->page_port, why,
+                 why[0] != '\0' ? "\n" : "") < 0)
         *ret_lines = NULL;
-    s->why[0] = '\0';
-    return 0;
 }

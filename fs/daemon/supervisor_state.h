@@ -26,7 +26,6 @@ struct worker {
 /* Unused descriptors are -1. */
 struct supervisor {
     struct supervisor_config config;
-    char *why;
     sigset_t mask_before;
     int signal_fd, handover_fd, fuse_fd, listener;
     /* Programs are held open, because an upgrade replaces the file. */
@@ -51,6 +50,7 @@ struct supervisor {
     struct mount_watchdog watchdog;
     struct vs_child page;
     uint16_t page_port;
+    int64_t page_retry_ns; /* when a page that has failed to start is tried again; 0: never */
     struct link_message message;
 };
 
@@ -63,8 +63,9 @@ int supervisor_reap(struct supervisor *s, struct worker *w);
 /* Collect the workers that had a thread in the kernel at that time, if they have ended since. */
 void supervisor_collect(struct supervisor *s);
 /* Start the web page from s->program_fd, if the options ask for one. *ret_lines says where it is,
- * or is NULL. After an error s->why is a sentence. */
-int supervisor_start_page(struct supervisor *s, char **ret_lines);
+ * or why it has failed, or is NULL. The library does not depend on it: a failure is shown in the
+ * status, and sets s->page_retry_ns. */
+void supervisor_start_page(struct supervisor *s, char **ret_lines);
 void supervisor_close_fd(int *fd);
 
 #endif

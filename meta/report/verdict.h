@@ -79,6 +79,7 @@ struct verdict_facts {
     bool is_one_object_store;  /* all nodes are buckets of one provider */
     const char *space_warning; /* a sentence, if space is low */
     const char *alert_error;   /* a sentence, if this mount cannot use a receiver of alerts */
+    const char *page_error;    /* a sentence, if the web page of this mount has not started */
     const char *setting;       /* why a scheme of `vstackfs redundancy config` is impossible */
 
     /* ---- the trash; only a mount reads it ---- */

@@ -132,7 +132,7 @@ bool verdict_report_maintenance(const struct verdict_facts *f, struct problem_li
 
 verdict_rule_fn verdict_rule_trash_hold, verdict_rule_trash_damaged, verdict_rule_held_space,
     verdict_rule_space_not_freed, verdict_rule_clock_behind, verdict_rule_mirrors,
-    verdict_rule_alert_settings;
+    verdict_rule_alert_settings, verdict_rule_web_page;
 /* Add the remedies that free space on the disks, for a problem that lacks it. */
 void verdict_remedy_free_space(const struct verdict_facts *f, struct problem_list *p);
 /* Add to the last problem which mirror has the newest copies. */

@@ -5,6 +5,7 @@
  *   vstackfs --complete ...    lists the words that can follow, for shell completion
  *   vstackfs --check-settings FILE   reports the mistakes in the settings of a unit
  *   vstackfs --print-options ...     prints the options of a mount in one form, for its unit
+ *   vstackfs --not-started WHY ...   sends the alert of a mount that its unit does not start
  *   vstackfs --announcer MNT   child of a mount, makes inotify events (fs/mount/inode/announce.h)
  *   vstackfs --cutter          child that runs libavformat (ingest/cut/cutter.h)
  *   vstackfs --guard MNT       child that aborts a mount's connection (fs/daemon/guard.h)
@@ -37,6 +38,8 @@ int main(int argc, char **argv)
         return settings_check_main(argv[2]);
     if (strcmp(argv[1], MOUNT_OPTIONS_PRINT_WORD) == 0)
         return mount_options_print_main(argc - 2, argv + 2);
+    if (strcmp(argv[1], MOUNT_NOT_STARTED_WORD) == 0 && argc > 3)
+        return mount_not_started_main(argv[2], argc - 3, argv + 3);
     if (strcmp(argv[1], LINK_WORKER_WORD) == 0)
         return worker_main(argc - 2, argv + 2);
     if (strcmp(argv[1], "--announcer") == 0)

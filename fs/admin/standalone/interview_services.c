@@ -155,16 +155,20 @@ static int ask_alert_url(struct standalone *s, const char *usual)
     char *url = s->secrets.alert_url;
     struct alert_url parsed;
 
-    while (
-        question_ask("Address for alerts (ntfy, Gotify, Discord, Slack or a webhook), or \"none\"",
-                     usual, url)) {
+    while (question_ask(
+        "Address for alerts (e-mail, ntfy, Gotify, Discord, Slack or a webhook), or \"none\"",
+        usual, url)) {
         if (usual != NULL && strcmp(url, ANSWER_UNCHANGED) == 0) {
             url[0] = '\0';
             return 0;
         }
         if (strcmp(url, ALERT_URL_NONE) == 0 || alert_url_check(&parsed, "input", url, s->why) == 0)
             return 0;
-        (void)cli_fail("that is not an address such as https://ntfy.example.org/TOPIC");
+        if (strchr(url, '@') != NULL)
+            (void)cli_fail("%s", s->why);
+        else
+            (void)cli_fail("that is not an address such as anna@example.org or "
+                           "https://ntfy.example.org/TOPIC");
     }
     return standalone_fail(s, "nothing was changed");
 }

@@ -134,9 +134,18 @@ static int page_prepare(struct standalone *s)
                        s->secrets.password, NULL, s->why);
 }
 
-/* The mount has started it, and fails if it cannot. */
+/* The mount has started it, or has the reason in its status. */
 static int page_apply(struct standalone *s)
 {
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+
+    if (program_run_json(PROGRAM_ARGV("vstackfs", "status", "--json", "--mount", s->mountpoint),
+                         &status, s->why) < 0)
+        return -EIO;
+    for (const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+         problem != NULL; problem = vs_json_next(problem))
+        if (strcmp(cli_text(problem, "cause"), "web_page") == 0)
+            return standalone_fail(s, "the page cannot start; see: vstackfs status");
     s->outcome = "ready";
     return 0;
 }

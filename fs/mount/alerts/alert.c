@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/os/worker.h"
 #include "fs/mount/alerts/alert_send.h"
+#include "fs/mount/alerts/outage.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -412,10 +413,57 @@ int alerts_new(struct alerts **ret, const struct alert_config *config, char why[
     return 0;
 }
 
+static void describe_not_mounted(const char *reason, struct verdict *ret)
+{
+    ret->state = VERDICT_DOWN;
+    ret->cause = "not_mounted";
+    snprintf(ret->summary, sizeof(ret->summary), "the library cannot be mounted");
+    snprintf(ret->advice, sizeof(ret->advice), "%s", reason);
+    snprintf(ret->blocks, sizeof(ret->blocks), "%s\n", reason);
+}
+
+/* Say whether a receiver has got it. */
+static bool deliver_once(struct alerts *a, const struct alert_status *s)
+{
+    VS_AUTO_FREE char *json = NULL;
+    bool is_delivered = false;
+    char why[VS_WHY_BYTES];
+
+    VS_LOCK_SCOPE(&a->lock);
+    json = alert_print_locked(a, s, EVENT_CHANGE);
+    for (unsigned i = 0; json != NULL && i < a->receiver_count; i++) {
+        struct receiver *r = &a->receivers[i];
+
+        if (r->kind == RECEIVER_HEARTBEAT)
+            continue;
+        if (deliver_locked(r, json, why) == 0)
+            is_delivered = true;
+        else
+            vs_warn("alert %s: %s -> not delivered", name_of(r), why);
+    }
+    return is_delivered;
+}
+
+void alerts_report_not_mounted(const struct alert_config *config, const char *reason)
+{
+    VS_AUTO_FREE struct alert_status *status = calloc(1, sizeof(*status));
+    char why[VS_WHY_BYTES];
+    struct alerts *a;
+
+    if (status == NULL || outage_is_reported(config->mountpoint) || alerts_new(&a, config, why) < 0)
+        return;
+    describe_not_mounted(reason, &status->verdict);
+    if (deliver_once(a, status))
+        outage_note_reported(config->mountpoint);
+    alerts_free(a);
+}
+
 int alerts_start(struct alerts *a, alert_check_fn *check, void *arg)
 {
     if (a == NULL || a->receiver_count == 0)
         return 0;
+    if (outage_end(a->config.mountpoint))
+        describe_not_mounted("", &a->reported.verdict);
     a->check = check;
     a->check_arg = arg;
     for (unsigned i = 0; i < a->receiver_count; i++)
@@ -433,7 +481,7 @@ void alerts_stop(struct alerts *a)
     a->is_stopping = true;
     for (unsigned i = 0; i < a->receiver_count; i++)
         if (a->receivers[i].kind != RECEIVER_COMMAND)
-            one_request_cancel(&a->receivers[i].url.request);
+            alert_url_cancel(&a->receivers[i].url);
     vs_worker_stop(&a->watcher);
     for (unsigned i = 0; i < a->receiver_count; i++) {
         struct receiver *r = &a->receivers[i];

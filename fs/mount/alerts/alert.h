@@ -59,6 +59,10 @@ int alerts_start(struct alerts *a, alert_check_fn *check, void *arg);
 void alerts_stop(struct alerts *a);
 void alerts_free(struct alerts *a);
 
+/* Report that the library cannot be mounted, once for each outage (fs/mount/alerts/outage.h). This
+ * waits for one attempt at each receiver. The next alerts_start() reports the end. */
+void alerts_report_not_mounted(const struct alert_config *config, const char *reason);
+
 /* Call space_watch_update() on the watch of this mount. With a NULL `a`, space is not low. */
 struct space_outlook alerts_watch_space(struct alerts *a, const struct space_facts *facts);
 

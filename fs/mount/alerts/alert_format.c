@@ -121,6 +121,11 @@ static const struct headline *headline_of(const struct vs_json *alert)
     return h;
 }
 
+const char *alert_format_title(const struct vs_json *alert)
+{
+    return headline_of(alert)->title;
+}
+
 static void add_members(enum alert_format format, const char *text, struct vs_json *alert)
 {
     if (format == ALERT_GOTIFY) { /* Its clients show plain text by default. */

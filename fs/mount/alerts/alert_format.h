@@ -17,6 +17,11 @@ bool alert_format_take_prefix(const char **url, enum alert_format *ret);
 /* `host` may have a port; `path` begins with '/' and may have a query. */
 enum alert_format alert_format_detect(const char *host, const char *path);
 
+struct vs_json;
+
+/* Return a static heading for an alert. */
+const char *alert_format_title(const struct vs_json *alert);
+
 struct alert_request {
     char *body;                                    /* the caller frees it */
     struct http_header headers[ALERT_HEADERS_MAX]; /* static texts */

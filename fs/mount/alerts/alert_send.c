@@ -1,4 +1,4 @@
-/* alert_send: posts an alert, or runs a program with it. No shell is involved. */
+/* alert_send: posts an alert, mails it, or runs a program with it. No shell is involved. */
 #include "fs/mount/alerts/alert_send.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -8,6 +8,7 @@
 #include "common/os/min_timeout.h"
 #include "common/os/text_file.h"
 #include "common/text/edited_file.h"
+#include "fs/mount/alerts/alert_mail.h"
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
@@ -26,7 +27,21 @@
 
 /* ---- a URL ---- */
 
-static int url_parse(struct alert_url *u, const char *kind, const char *url, char *why)
+static int mail_parse(struct alert_url *u, const char *address, char *why)
+{
+    if (!alert_mail_is_address(address) || strlen(address) >= sizeof(u->origin))
+        return vs_explain(-EINVAL, why,
+                          "an e-mail address for alerts must have the form NAME@HOST");
+    if (alert_mail_find_program() == NULL)
+        return vs_explain(-ENOENT, why,
+                          "alerts by e-mail need sendmail; install and configure a mail program, "
+                          "such as the package msmtp-mta");
+    snprintf(u->origin, sizeof(u->origin), "%s", address);
+    u->path[0] = '\0';
+    return 0;
+}
+
+static int http_parse(struct alert_url *u, const char *kind, const char *url, char *why)
 {
     const bool has_format = alert_format_take_prefix(&url, &u->format);
     const char *host = http_origin_host(url), *path;
@@ -47,6 +62,17 @@ static int url_parse(struct alert_url *u, const char *kind, const char *url, cha
     if (!has_format)
         u->format = alert_format_detect(host, u->path);
     return 0;
+}
+
+static int url_parse(struct alert_url *u, const char *kind, const char *url, char *why)
+{
+    const bool has_scheme = strncmp(url, ALERT_MAIL_SCHEME, strlen(ALERT_MAIL_SCHEME)) == 0;
+
+    u->is_cancelled = false;
+    u->is_mail = strcmp(kind, "alert") == 0 && (has_scheme || alert_mail_is_address(url));
+    if (!u->is_mail)
+        return http_parse(u, kind, url, why);
+    return mail_parse(u, has_scheme ? url + strlen(ALERT_MAIL_SCHEME) : url, why);
 }
 
 static int url_parse_file(struct alert_url *u, const char *kind, struct edited_file *f, char *why)
@@ -108,7 +134,7 @@ int alert_url_open(struct alert_url *u, const char *kind, const char *url, const
 {
     int r = url != NULL ? url_parse(u, kind, url, why) : url_load(u, kind, file, why);
 
-    if (r < 0)
+    if (r < 0 || u->is_mail)
         return r;
     r = one_request_open(&u->request);
     if (r == 0)
@@ -117,9 +143,17 @@ int alert_url_open(struct alert_url *u, const char *kind, const char *url, const
     return vs_explain(r, why, "cannot start the HTTP client for alerts: %s", vs_err_text(r));
 }
 
+void alert_url_cancel(struct alert_url *u)
+{
+    u->is_cancelled = true;
+    if (!u->is_mail)
+        one_request_cancel(&u->request);
+}
+
 void alert_url_close(struct alert_url *u)
 {
-    one_request_close(&u->request);
+    if (!u->is_mail)
+        one_request_close(&u->request);
     explicit_bzero(u->path, sizeof(u->path));
 }
 
@@ -148,7 +182,7 @@ static int url_send(struct alert_url *u, const struct alert_request *q, char *wh
                                          : vs_err_text(r));
 }
 
-int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
+static int http_post(struct alert_url *u, const char *json, char *why)
 {
     struct alert_request q;
     int r = alert_format_request(u->format, json, &q);
@@ -216,13 +250,12 @@ static int env_make(char *env[INHERITED + EXPORTED + 1], const char *json)
 }
 
 /* Standard input is a file in memory, so a program that does not read it blocks nobody. */
-static int command_start(const char *program, const char *json, pid_t *ret)
+static int command_start(const char *const argv[], const char *text, const char *json, pid_t *ret)
 {
     VS_AUTO_FD int input = memfd_create("alert", MFD_CLOEXEC);
     char *env[INHERITED + EXPORTED + 1] = { NULL };
-    const char *const argv[] = { program, NULL };
     const struct vs_spawn spawn = {
-        .program = program,
+        .program = argv[0],
         .argv = argv,
         .env = env,
         .fds = { { input, STDIN_FILENO }, { VS_CHILD_NULL, STDOUT_FILENO } },
@@ -231,7 +264,7 @@ static int command_start(const char *program, const char *json, pid_t *ret)
     };
     int r = input >= 0 ? env_make(env, json) : -errno;
 
-    if (r == 0 && (dprintf(input, "%s\n", json) < 0 || lseek(input, 0, SEEK_SET) < 0))
+    if (r == 0 && (dprintf(input, "%s\n", text) < 0 || lseek(input, 0, SEEK_SET) < 0))
         r = -errno;
     if (r == 0)
         r = vs_child_spawn(&spawn, ret);
@@ -254,11 +287,12 @@ static bool command_wait(pid_t pid, unsigned timeout_ms, const _Atomic bool *is_
     return true;
 }
 
-int alert_command_run(const char *program, const char *json, const _Atomic bool *is_stopping,
-                      char why[VS_WHY_BYTES])
+static int command_run(const char *const argv[], const char *input, const char *json,
+                       const _Atomic bool *is_stopping, char *why)
 {
+    const char *program = argv[0];
     pid_t pid = 0;
-    int status = 0, r = command_start(program, json, &pid);
+    int status = 0, r = command_start(argv, input, json, &pid);
 
     if (r < 0)
         return vs_explain(r, why, "cannot run %.300s: %s", program, vs_err_text(r));
@@ -273,4 +307,31 @@ int alert_command_run(const char *program, const char *json, const _Atomic bool 
     if (WEXITSTATUS(status) != 0)
         return vs_explain(-EIO, why, "%.300s exited with status %d", program, WEXITSTATUS(status));
     return 0;
+}
+
+int alert_command_run(const char *program, const char *json, const _Atomic bool *is_stopping,
+                      char why[VS_WHY_BYTES])
+{
+    return command_run((const char *const[]){ program, NULL }, json, json, is_stopping, why);
+}
+
+/* ---- an e-mail ---- */
+
+static int mail_post(struct alert_url *u, const char *json, char *why)
+{
+    /* -i: a line with only a dot does not end the message. */
+    const char *const argv[] = { alert_mail_find_program(), "-i", u->origin, NULL };
+    VS_AUTO_FREE char *message = NULL;
+    const int r = alert_mail_make(u->origin, json, &message);
+
+    if (r < 0)
+        return vs_explain(r, why, "%s", vs_err_text(r));
+    if (argv[0] == NULL)
+        return vs_explain(-ENOENT, why, "sendmail is no longer installed");
+    return command_run(argv, message, json, &u->is_cancelled, why);
+}
+
+int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES])
+{
+    return u->is_mail ? mail_post(u, json, why) : http_post(u, json, why);
 }

@@ -14,7 +14,9 @@
 struct alert_url {
     char origin[HTTP_ORIGIN_BYTES_MAX], path[HTTP_PATH_BYTES_MAX];
     enum alert_format format;
-    struct one_request request; /* one_request_cancel() ends the delivery */
+    bool is_mail; /* `origin` is the address, and `request` is unused */
+    _Atomic bool is_cancelled;
+    struct one_request request;
 };
 
 bool alert_url_file_is_none(const char *file);
@@ -26,6 +28,8 @@ int alert_url_check(struct alert_url *u, const char *file, const char *text,
  * alert_url_close() only after a success. */
 int alert_url_open(struct alert_url *u, const char *kind, const char *url, const char *file,
                    char why[VS_WHY_BYTES]);
+/* End the delivery in progress, and all later ones. */
+void alert_url_cancel(struct alert_url *u);
 void alert_url_close(struct alert_url *u);
 int alert_url_post(struct alert_url *u, const char *json, char why[VS_WHY_BYTES]);
 /* Send a heartbeat. */

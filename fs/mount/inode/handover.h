@@ -26,6 +26,7 @@
 #define HANDOVER_NAME_BYTES  255
 #define HANDOVER_INIT_BYTES  256
 #define HANDOVER_ANNOUNCERS  8
+#define HANDOVER_ERROR_BYTES 512
 
 /*            id           target                  parent       count
  * INODE      node id      file of an inbox node   directory    the kernel's lookups
@@ -90,6 +91,9 @@ struct handover_header {
     _Atomic uint32_t announcer_count;
     _Atomic int32_t announcers[HANDOVER_ANNOUNCERS];
     uint32_t cluster_format; /* of the program that has mounted; 0 up to version 1.2 */
+    /* Why the web page does not run. The supervisor writes the text only while the flag is 0. */
+    _Atomic uint32_t has_page_error;
+    char page_error[HANDOVER_ERROR_BYTES];
 };
 
 /* Create and map the memory, in the supervisor. Returns its descriptor or a negative errno. */

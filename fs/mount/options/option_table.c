@@ -189,7 +189,8 @@ static const struct conf_option options[] = {
     { "--alert-command PROGRAM", set_path, AT(alerts.command),
       "Run PROGRAM when the result of vstackfs status changes." },
     { "--alert-url URL", conf_text, AT(alerts.url),
-      "Post such changes to URL: a chat service, or any receiver of JSON." },
+      "Post such changes to URL: a chat service, or any receiver of JSON. An e-mail "
+      "address gets them through sendmail." },
     { "--alert-url-file FILE", set_path, AT(alerts.url_file),
       "Read that URL from FILE, which keeps a secret out of the process list." },
     { "--alert-interval SECONDS", conf_number, AT(alert_interval_s),

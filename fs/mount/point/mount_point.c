@@ -13,8 +13,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 
-#define MOUNT_STACK_MAX 16 /* number of dead mounts on the same directory that are removed */
+#define EMPTY_TREE_DEPTH_MAX 32
+#define MOUNT_STACK_MAX      16 /* number of dead mounts on the same directory that are removed */
 
 void mount_point_resolve(const char *path, char ret[MOUNT_POINT_PATH_BYTES])
 {
@@ -135,9 +137,35 @@ int mount_point_detach(const char *path, bool lazy)
     return r > 0 ? -EBUSY : r;
 }
 
+/* Docker creates the missing source of a bind mount. Such directories hide nothing. */
+static bool is_tree_without_files(const void *depth, int dir_fd, const char *name)
+{
+    const unsigned next_depth = *(const unsigned *)depth + 1;
+    struct statx st;
+
+    if (next_depth > EMPTY_TREE_DEPTH_MAX)
+        return false;
+    if (statx(dir_fd, name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, STATX_TYPE,
+              &st) < 0)
+        return false;
+    if (!S_ISDIR(st.stx_mode) || (st.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
+        return false;
+    if (strcmp(name, VS_LOST_AND_FOUND) == 0) /* The path is the top of a disk. */
+        return false;
+    return vs_dir_has_only_matching(dir_fd, name, is_tree_without_files, &next_depth, NULL) == 1;
+}
+
+int mount_point_hides_nothing(const char *path, char ret_other[NAME_MAX + 1])
+{
+    const unsigned depth = 0;
+
+    return vs_dir_has_only_matching(AT_FDCWD, path, is_tree_without_files, &depth, ret_other);
+}
+
 static int mount_point_check_empty(const char *path, char *why)
 {
-    const int empty = vs_dir_has_only(AT_FDCWD, path, (const char *const[]){ NULL }, NULL);
+    char other[NAME_MAX + 1];
+    const int empty = mount_point_hides_nothing(path, other);
 
     if (empty < 0) {
         int err = -empty;
@@ -149,9 +177,10 @@ static int mount_point_check_empty(const char *path, char *why)
         return -err;
     }
     if (!empty)
-        vs_why_printf(
-            why, "%.300s is not empty: mounting would hide its files; choose an empty directory",
-            path);
+        vs_why_printf(why,
+                      "%.200s is not empty: mounting would hide %.100s; move that away, or choose "
+                      "an empty directory",
+                      path, other);
     return empty ? 0 : -ENOTEMPTY;
 }
 

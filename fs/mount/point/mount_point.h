@@ -5,6 +5,7 @@
 
 #include "common/base/err.h"
 #include "common/os/mount_table.h"
+#include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
@@ -18,9 +19,12 @@
 #define MOUNT_POINT_BUSY_PAUSE_US 50000
 
 /* Prepare `path` for a mount. If a dead V-Stack mount is on it, whose process has ended, it is
- * detached. Then `path` must be an existing, empty directory. If the result is negative, `why` (512
- * bytes) is a sentence. */
+ * detached. Then `path` must be an existing directory without files. If the result is negative,
+ * `why` (512 bytes) is a sentence. */
 int mount_point_prepare(const char *path, char why[VS_WHY_BYTES]);
+/* 1: there is nothing below `path` but directories that are not mount points; 0: there is, in the
+ * entry `ret_other`, which may be NULL; or a negative errno. */
+int mount_point_hides_nothing(const char *path, char ret_other[NAME_MAX + 1]);
 
 /* Called for each V-Stack mount, until it returns a value other than 0. The source of a mount is
  * its data directory. */

@@ -2,6 +2,7 @@
 #include "fs/mount/report/status.h"
 #include "common/base/disk_json.h"
 #include "fs/mount/alerts/alert.h"
+#include "fs/mount/inode/handover.h"
 #include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/point/mount_point.h"
 #include "fs/mount/point/mount_unit.h"
@@ -159,6 +160,8 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
     f->lost_paths = vs_json_get(report, "lost_files");
     f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");
     f->alert_error = alerts_setup_error(fs->alerts);
+    if (handover_header() != NULL && handover_header()->has_page_error)
+        f->page_error = handover_header()->page_error;
     f->lost_lock_pid = fs->lost_lock_pid;
     f->uploads_fail = store_domains_form(&domains).kind == VS_RED_NONE;
     f->is_out_of_space =

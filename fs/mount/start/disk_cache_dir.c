@@ -114,13 +114,13 @@ int disk_cache_dir_open(struct vsfs *fs, char why[VS_WHY_BYTES])
     if (r == 0)
         probes_open(fs, &dir, &config);
     pinned_dir_close(&dir);
-    if (why[0] != '\0')
-        return lock;
     if (r == 0)
         r = disk_cache_new(&fs->disk, &config);
     if (r < 0) {
-        vs_warn("read cache %s: %s -> the mount continues without it", fs->opt.cache_dir,
-                vs_err_text(r));
+        if (why[0] == '\0')
+            vs_why_printf(why, "read cache %s: %s", fs->opt.cache_dir, vs_err_text(r));
+        vs_warn("%s -> the mount continues without it", why);
+        why[0] = '\0';
         disk_cache_stop(fs->probes);
         disk_cache_free(fs->probes);
         chunk_reader_env(fs->reader)->probes = fs->probes = NULL;

@@ -92,9 +92,15 @@ other=(--cluster "$DATA/cluster.json" --data "$CASE_DIR/other.data")
 mkdir -p "$CASE_DIR/other" "$CASE_DIR/full" "$CASE_DIR/open"
 touch "$CASE_DIR/full/letter"
 chmod 777 "$CASE_DIR/open"
-vs_refused 'in use by another mount' "${other[@]}" --cache-dir "$CACHE" "$CASE_DIR/other"
-vs_refused 'is not a read cache' "${other[@]}" --cache-dir "$CASE_DIR/full" "$CASE_DIR/other"
-vs_refused 'is writable by other users' "${other[@]}" --cache-dir "$CASE_DIR/open" "$CASE_DIR/other"
+mounts_without() { # DIRECTORY REASON
+    vs "${other[@]}" --cache-dir "$1" "$CASE_DIR/other" | finds 'without --cache-dir'
+    vs umount "$CASE_DIR/other"
+    finds "$2" "$CASE_DIR/other.data/vstackfs.log"
+}
+mounts_without "$CACHE" 'in use by another mount'
+mounts_without "$CASE_DIR/full" 'is not a read cache'
+mounts_without "$CASE_DIR/open" 'is writable by other users'
+equal "the directories that were not used" "$(find "$CASE_DIR"/{full,open} -mindepth 1 -printf %P)" letter
 vs_refused 'below the mount point' "${other[@]}" --cache-dir "$CASE_DIR/other/cache" "$CASE_DIR/other"
 vs_refused 'requires --cache-dir' "${other[@]}" --cache-size 1G "$CASE_DIR/other"
 equal "files that others may read" "$(find "$CACHE" -type f -perm /077)" ""

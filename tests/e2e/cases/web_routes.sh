@@ -158,8 +158,8 @@ ln -s "$MNT" "$WORK/link"
 page=$!
 await "$PATIENCE_S" grep -q "ready on ${url#http://}" "$WORK/said"
 mkdir "$WORK/mnt"
-vs_refused "--web: cannot listen on .*in use" --web "${url#http://}" --data "$WORK/data" "$WORK/mnt"
-refute mountpoint -q "$WORK/mnt"
+vs --web "${url#http://}" --data "$WORK/data" "$WORK/mnt" | finds "without its web page: --web: cannot listen on .*in use"
+vs umount "$WORK/mnt"
 equal "state" "$(get /api/status | jq -r .state)" ok
 
 # A page that was started by hand ends with the mount, too.

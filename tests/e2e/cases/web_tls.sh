@@ -12,7 +12,8 @@ get() { # PATH [OPTION...]
 }
 
 vs_refused 'neither a host name nor an IP address' web-cert "$TLS" 'nas;rm'
-vs_refused "web-cert $TLS creates one" --web 0.0.0.0:0 --web-tls "$TLS" --data "$DATA" "$MNT"
+vs --web 0.0.0.0:0 --web-tls "$TLS" --data "$DATA" "$MNT" | finds "without its web page: .*web-cert $TLS creates one"
+vs_umount
 vs web-cert "$TLS" localhost 127.0.0.1 nas.home >"$WORK/made"
 equal "mode of the key" "$(stat -c %a "$TLS/privkey.pem")" 600
 vs web-cert "$TLS" | finds 'has a certificate' # which stays
