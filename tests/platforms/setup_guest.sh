@@ -72,7 +72,7 @@ boot_1() {
     install_package
     systemd-run --quiet python3 /case/alert_receiver.py /run
     await test -s /run/port
-    dialog 'see=library [1-6]' 'key=1-5\n' 'see=[6]' 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts "key=http://127.0.0.1:$(</run/port)/nas\n" \
+    dialog 'see=library [1-5]' 'key=\n' 'see=[6]' 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts "key=http://127.0.0.1:$(</run/port)/nas\n" \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=set this up? [y/N] ' 'key=y\n' -- setup
     is_documented setup
     grep /nas /run/posts

@@ -13,7 +13,7 @@
 
 /* The whole check. It takes about half a minute on a hard disk. */
 int blank_check(struct disk_claim *c, const struct disk_image *own, char why[VS_WHY_BYTES]);
-/* Only the first and last 2 MiB. That is enough for a list, and never for a write. */
+/* Only the first and last 2 MiB. That is enough to refuse a disk, and never to accept it. */
 int blank_check_briefly(struct disk_claim *c, const struct disk_image *own, char why[VS_WHY_BYTES]);
 /* Check the blocks that the bytes from `start` to before `end` touch. */
 int blank_check_range(struct disk_claim *c, const struct disk_image *own, uint64_t start,

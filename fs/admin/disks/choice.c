@@ -113,8 +113,8 @@ static unsigned number_disks(const struct disk_list *list, unsigned offer,
     return number;
 }
 
-void disk_choice_suggest(const struct disk_list *list, unsigned offer, unsigned contents,
-                         char ret[DISK_CHOICE_BYTES])
+void disk_choice_suggest(const struct disk_list *list, unsigned offer, enum disk_role role,
+                         unsigned contents, char ret[DISK_CHOICE_BYTES])
 {
     bool is_suggested[HOST_DISKS_MAX + 2] = { false };
     unsigned index[HOST_DISKS_MAX + 1];
@@ -124,7 +124,10 @@ void disk_choice_suggest(const struct disk_list *list, unsigned offer, unsigned 
     _Static_assert(DISK_CHOICE_BYTES >= HOST_DISKS_MAX * sizeof("256"), "each number fits");
     for (unsigned n = 1; n <= highest; n++) {
         const struct host_disk *d = &list->disks[index[n]];
+        const bool is_new_usb = strcmp(d->port, "USB") == 0 && has_content(d, DISK_OFFER_NEW);
 
+        if (role == DISK_FOR_LIBRARY && is_new_usb)
+            continue;
         is_suggested[n] = d->role == DISK_UNUSED && has_content(d, contents);
     }
     snprintf(ret, DISK_CHOICE_BYTES, DISK_CHOICE_NONE);

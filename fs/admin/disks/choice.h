@@ -23,9 +23,10 @@ void disk_choice_print_unmounted_nodes(const struct disk_list *list);
 /* Count the disks that have this role, and one of these contents. */
 unsigned disk_choice_count(const struct disk_list *list, enum disk_role role, unsigned contents);
 
-/* Write the numbers of the unused disks that have one of `contents`: "1-3 5", or "none". */
-void disk_choice_suggest(const struct disk_list *list, unsigned offer, unsigned contents,
-                         char ret[DISK_CHOICE_BYTES]);
+/* Write the numbers of the unused disks that have one of `contents`: "1-3 5", or "none". A new USB
+ * disk is left out for the library, because it is probably meant for the backup. */
+void disk_choice_suggest(const struct disk_list *list, unsigned offer, enum disk_role role,
+                         unsigned contents, char ret[DISK_CHOICE_BYTES]);
 
 struct disk_wish {
     enum disk_role role;

@@ -3,6 +3,7 @@
 #include "fs/admin/disks/content.h"
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
+#include "common/os/thread.h"
 #include "fs/admin/copy/mirror_staged.h"
 #include "fs/admin/disks/blank.h"
 #include "fs/admin/disks/format.h"
@@ -114,19 +115,57 @@ static void describe_used_disk(struct host_disk *d, const char *signature, const
         host_disk_describe(d, DISK_REFUSED, "%s", reason);
 }
 
-void disk_content_read_device(struct host_disk *d, const char *signature)
+static int check_blank(const struct host_disk *d, bool is_brief, char *why)
 {
-    char why[VS_WHY_BYTES];
     struct disk_format f;
     int r = disk_format_open(&f, d->device, d->sequence, false, why);
 
     if (r == 0)
-        r = blank_check_briefly(&f.claim, &f.image, why);
+        r = is_brief ? blank_check_briefly(&f.claim, &f.image, why) : disk_format_check(&f, why);
     disk_format_close(&f);
+    return r;
+}
+
+void disk_content_read_device(struct host_disk *d, const char *signature)
+{
+    char why[VS_WHY_BYTES];
+    const int r = check_blank(d, true, why);
+
     if (r == 0)
         host_disk_describe(d, DISK_BLANK, "blank");
     else if (r == -ENOTEMPTY)
         describe_used_disk(d, signature, why);
     else
         host_disk_describe(d, DISK_REFUSED, "%s", why);
+}
+
+static void *confirm_blank(void *disk)
+{
+    char why[VS_WHY_BYTES];
+
+    if (check_blank(disk, false, why) < 0)
+        host_disk_describe(disk, DISK_REFUSED, "%s", why);
+    return NULL;
+}
+
+/* The check mostly waits for seeks, so the disks make it at the same time. */
+void disk_content_confirm_blank(struct disk_list *list)
+{
+    pthread_t threads[HOST_DISKS_MAX];
+    unsigned thread_count = 0;
+    bool is_announced = false;
+
+    for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
+        if (d->content != DISK_BLANK)
+            continue;
+        if (!is_announced && isatty(STDERR_FILENO))
+            fputs("Checking which disks are blank; this takes up to a minute.\n\n", stderr);
+        is_announced = true;
+        if (vs_thread_start(&threads[thread_count], confirm_blank, d) == 0)
+            thread_count++;
+        else
+            confirm_blank(d);
+    }
+    for (unsigned n = 0; n < thread_count; n++)
+        pthread_join(threads[n], NULL);
 }

@@ -13,5 +13,7 @@ void disk_content_read_directory(struct host_disk *d);
  * that was not unmounted cleanly may have more files than this sees, so look again after mounting.
  */
 void disk_content_read_device(struct host_disk *d, const char *signature);
+/* That calls a disk blank by its ends. Make the whole check of those, and refuse any that fail. */
+void disk_content_confirm_blank(struct disk_list *list);
 
 #endif

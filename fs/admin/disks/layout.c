@@ -1,5 +1,6 @@
 /* layout: one GPT partition with XFS, which offers 19.9 TB of 20, where ext4 offers 18.9. */
 #include "fs/admin/disks/layout.h"
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/codec.h"
 #include "fs/admin/disks/blank.h"
@@ -10,6 +11,7 @@
 #include <sys/mman.h>
 
 #define TEXT_BYTES             96
+#define MKFS_ARGUMENTS_MAX     24
 #define GPT_ENTRIES_SECTOR     2
 #define GPT_ENTRY_RANGE_OFFSET 32 /* its first and last sector: UEFI 2.10, section 5.3.3 */
 
@@ -72,17 +74,46 @@ static int add_file(struct disk_claim *c, int fd, uint64_t base, struct disk_ima
     }
 }
 
-/* The default log of a large disk has 2 GiB. */
+/* The defaults of mkfs.xfs change with its version. These are the features of xfsprogs 5.15: later
+ * ones do not mount on Linux 5.15, and the reverse mapping reserves 1.2 % of the disk. */
+static int run_mkfs(const char *path, char *why)
+{
+    /* A version that does not know one of these has no such feature. */
+    static const char *const newer_features[][2] = {
+        { "-i", "nrext64=0" }, { "-i", "exchange=0" }, { "-n", "parent=0" }, { "-m", "metadir=0" }
+    };
+    /* The default log of a large disk has 2 GiB. */
+    const char *argv[MKFS_ARGUMENTS_MAX] = {
+        "mkfs.xfs", "-q",        "-L", DISK_FS_LABEL,
+        "-s",       "size=4096", "-l", "size=128m",
+        "-i",       "sparse=1",  "-m", "crc=1,finobt=1,inobtcount=1,bigtime=1,reflink=1,rmapbt=0"
+    };
+    size_t count = 0;
+
+    while (argv[count] != NULL)
+        count++;
+    for (size_t n = 0; n < sizeof(newer_features) / sizeof(newer_features[0]); n++) {
+        const char *const *option = newer_features[n];
+
+        if (program_run(PROGRAM_ARGV("mkfs.xfs", "-N", option[0], option[1], path), NULL, NULL,
+                        why) < 0)
+            continue;
+        argv[count++] = option[0];
+        argv[count++] = option[1];
+    }
+    argv[count++] = path;
+    VS_ASSERT(count < MKFS_ARGUMENTS_MAX);
+    return program_run(argv, NULL, NULL, why);
+}
+
 static int add_file_system(struct disk_claim *c, struct disk_image *image, char *why)
 {
     char path[TEXT_BYTES];
     VS_AUTO_FD int fd = create_sparse_file(disk_image_partition_bytes(image), path, why);
-    const char *const argv[] = { "mkfs.xfs",  "-q", "-L",        DISK_FS_LABEL, "-s",
-                                 "size=4096", "-l", "size=128m", path,          NULL };
     int r = fd;
 
     if (r >= 0)
-        r = program_run(argv, NULL, NULL, why);
+        r = run_mkfs(path, why);
     if (r == 0)
         r = add_file(c, fd, IMAGE_PARTITION_START, image, why);
     return r;

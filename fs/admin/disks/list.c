@@ -11,8 +11,8 @@
 #include <string.h>
 
 #define COLUMNS                                                                                    \
-    "--output=KNAME,TYPE,SIZE,MODEL,SERIAL,TRAN,RO,ZONED,FSTYPE,LABEL,UUID,MOUNTPOINTS,FSROOTS"
-#define FIXED_ARGUMENTS 5
+    "--output=KNAME,TYPE,SIZE,MODEL,SERIAL,TRAN,RM,RO,ZONED,FSTYPE,LABEL,UUID,MOUNTPOINTS,FSROOTS"
+#define FIXED_ARGUMENTS 6
 
 /* What the partitions and volumes of one disk have shown. */
 struct volume_summary {
@@ -143,6 +143,11 @@ static void read_disk(struct host_disk *d, const struct vs_json *device)
     bool is_read_only = false;
 
     read_identity(d, device);
+    if (d->bytes == 0) {
+        host_disk_describe(d, DISK_REFUSED,
+                           "unsupported: size 0, as with sectors of 520 bytes; see dmesg");
+        return;
+    }
     read_volume(d, device, &summary);
     (void)vs_json_get_bool(device, "ro", &is_read_only);
     if (summary.usable_count != 1 || d->fs_uuid[0] == '\0') {
@@ -171,6 +176,15 @@ static bool is_physical_disk(const struct vs_json *device)
 
     snprintf(hardware, sizeof(hardware), "/sys/block/%s/device", cli_text(device, "kname"));
     return strcmp(cli_text(device, "type"), "disk") == 0 && access(hardware, F_OK) == 0;
+}
+
+/* A card reader without a card. */
+static bool is_empty_drive(const struct vs_json *device)
+{
+    bool is_removable = false;
+
+    (void)vs_json_get_bool(device, "rm", &is_removable);
+    return is_removable && cli_number(device, "size") == 0;
 }
 
 static int compare_disks(const void *left, const void *right)
@@ -206,7 +220,7 @@ static void compare_with_others(const struct disk_list *list, struct host_disk *
 static int run_lsblk(const char *test_disks, struct vs_json **ret, char *why)
 {
     const char *argv[FIXED_ARGUMENTS + HOST_DISKS_MAX + 1] = { "lsblk", "--json", "--bytes",
-                                                               "--tree", COLUMNS };
+                                                               "--all", "--tree", COLUMNS };
     VS_AUTO_FREE char *words = NULL;
     char *rest;
 
@@ -236,14 +250,13 @@ int disk_list_new(struct disk_list **ret, char why[VS_WHY_BYTES])
         return r;
     for (const struct vs_json *device = vs_json_first(vs_json_get(output, "blockdevices"));
          device != NULL; device = vs_json_next(device)) {
-        const bool has_medium = cli_number(device, "size") > 0;
-
-        if (!has_medium || (test_disks == NULL && !is_physical_disk(device)))
+        if (is_empty_drive(device) || (test_disks == NULL && !is_physical_disk(device)))
             continue;
         if (list->count == HOST_DISKS_MAX)
             return vs_explain(-ENOBUFS, why, "cannot list more than %d disks", HOST_DISKS_MAX);
         read_disk(&list->disks[list->count++], device);
     }
+    disk_content_confirm_blank(list);
     qsort(list->disks, list->count, sizeof(list->disks[0]), compare_disks);
     for (unsigned i = 0; i < list->count; i++)
         compare_with_others(list, &list->disks[i]);

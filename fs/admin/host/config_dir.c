@@ -54,6 +54,13 @@ int machine_lock(char why[VS_WHY_BYTES])
     char path[MACHINE_PATH_BYTES];
     int r, fd = open(machine_config_path(path, "lock"), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 
+    if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0)
+        return fd;
+    if (fd >= 0 && errno == EWOULDBLOCK)
+        fputs(
+            "Waiting for another vstackfs command on this machine, such as setup or node replace. "
+            "It may be at a prompt in another terminal.\n",
+            stderr);
     if (fd >= 0 && flock(fd, LOCK_EX) == 0)
         return fd;
     r = -errno;

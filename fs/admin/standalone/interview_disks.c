@@ -51,7 +51,8 @@ static int choose_library_disks(struct standalone *s)
         return 0;
     if (s->has_library)
         return ask_for_disks(s, "Disks to add to the library", ANSWER_NONE, &wish, answer);
-    disk_choice_suggest(s->disks, offer_of(s), DISK_OFFER_NEW | unfinished_nodes(s), usual);
+    disk_choice_suggest(s->disks, offer_of(s), DISK_FOR_LIBRARY,
+                        DISK_OFFER_NEW | unfinished_nodes(s), usual);
     return ask_for_disks(s, "Disks for the library", usual, &wish, answer);
 }
 
@@ -63,7 +64,7 @@ static void suggest_mirror(const struct standalone *s, char ret[DISK_CHOICE_BYTE
     if (s->has_library && s->answers.mirror[0] != '\0')
         snprintf(ret, DISK_CHOICE_BYTES, ANSWER_UNCHANGED);
     else if (disk_choice_count(s->disks, DISK_UNUSED, contents) == 1)
-        disk_choice_suggest(s->disks, offer_of(s), contents, ret);
+        disk_choice_suggest(s->disks, offer_of(s), DISK_FOR_MIRROR, contents, ret);
     else
         snprintf(ret, DISK_CHOICE_BYTES, ANSWER_NONE);
 }

@@ -56,7 +56,7 @@ static int check_mountpoint(struct standalone *s)
                                present);
     if (is_mounted && data_path_same(present, s->mountpoint))
         return 0;
-    if (vs_dir_is_empty(AT_FDCWD, s->mountpoint) == 0)
+    if (mount_point_hides_nothing(s->mountpoint, NULL) == 0)
         return standalone_fail(s,
                                "the mount point %s is not empty; name another, as in: vstackfs "
                                "setup /mnt/library",

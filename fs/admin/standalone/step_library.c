@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define FIXED_ARGUMENTS_MAX 10
+#define UNUSED_PERCENT_MIN  10 /* of a disk, from which the plan states it */
 
 struct disk_command {
     const char *argv[FIXED_ARGUMENTS_MAX + 2 * HOST_DISKS_MAX];
@@ -104,6 +105,82 @@ int library_forecast(struct standalone *s)
     return 0;
 }
 
+/* ---- disks that are too large for the others ---- */
+
+/* Return the capacity if no disk were larger than `limit_bytes`; 0 if that is not known. */
+static uint64_t capacity_with_limit(const struct standalone *s, uint64_t limit_bytes)
+{
+    VS_AUTO_FREE struct disk_command *c = calloc(1, sizeof(*c));
+    CLI_AUTO_JSON struct vs_json *plan = NULL;
+    char why[VS_WHY_BYTES];
+
+    if (c == NULL)
+        return 0;
+    add_arguments(c, PROGRAM_ARGV("vstackfs", "plan", "--json"));
+    for (unsigned i = 0; i < s->disks->count; i++) {
+        const struct host_disk *d = &s->disks->disks[i];
+        const uint64_t bytes = d->bytes < limit_bytes ? d->bytes : limit_bytes;
+
+        if (d->role != DISK_FOR_LIBRARY)
+            continue;
+        snprintf(c->operands[i], MACHINE_PATH_BYTES, "%" PRIu64 "KiB", bytes >> 10);
+        add_arguments(c, PROGRAM_ARGV(c->operands[i]));
+    }
+    if (program_run_json(c->argv, &plan, why) < 0)
+        return 0;
+    for (const struct vs_json *scheme = vs_json_first(vs_json_get(plan, "schemes")); scheme != NULL;
+         scheme = vs_json_next(scheme))
+        if (s->answers.scheme[0] == '\0' ||
+            strcmp(cli_text(scheme, "redundancy"), s->answers.scheme) == 0)
+            return cli_number(scheme, "capacity_bytes");
+    return 0;
+}
+
+/* Find the least size, in hundredths of the largest disk, with which the planner still gets the
+ * whole capacity. So the result follows its rules of placement. */
+static uint64_t find_used_bytes_max(const struct standalone *s, uint64_t largest_bytes)
+{
+    const uint64_t whole = capacity_with_limit(s, largest_bytes);
+    const uint64_t wanted = whole - whole / 1000; /* The planner rounds. */
+    unsigned too_small = 0, enough = 100;
+
+    while (whole > 0 && enough - too_small > 1) {
+        const unsigned middle = (too_small + enough) / 2;
+
+        if (capacity_with_limit(s, largest_bytes / 100 * middle) >= wanted)
+            enough = middle;
+        else
+            too_small = middle;
+    }
+    return largest_bytes / 100 * enough;
+}
+
+static void print_unused_shares(const struct standalone *s)
+{
+    const struct host_disk *const end = s->disks->disks + s->disks->count;
+    uint64_t largest = 0, smallest = UINT64_MAX, used;
+
+    for (const struct host_disk *d = s->disks->disks; d < end; d++) {
+        if (d->role != DISK_FOR_LIBRARY)
+            continue;
+        largest = d->bytes > largest ? d->bytes : largest;
+        smallest = d->bytes < smallest ? d->bytes : smallest;
+    }
+    if (smallest > largest / 100 * (100 - UNUSED_PERCENT_MIN))
+        return;
+    used = find_used_bytes_max(s, largest);
+    for (const struct host_disk *d = s->disks->disks; d < end; d++) {
+        unsigned percent;
+
+        if (d->role != DISK_FOR_LIBRARY || d->bytes <= used)
+            continue;
+        percent = (unsigned)((d->bytes - used) * 100 / d->bytes);
+        if (percent >= UNUSED_PERCENT_MIN)
+            standalone_print_line("", "%u %% of %s stays unused until you add more large disks",
+                                  percent, d->name);
+    }
+}
+
 /* ---- the library ---- */
 
 static bool library_differs(const struct standalone *s)
@@ -127,6 +204,8 @@ static void library_print_plan(const struct standalone *s)
                               s->mountpoint);
     else
         standalone_print_line("library", "%s is mounted, now and at every boot", s->mountpoint);
+    if (!s->has_library)
+        print_unused_shares(s);
     if (s->key_file[0] != '\0')
         standalone_print_line("", "encrypted; %s unlocks it at boot", s->key_file);
     if (!s->has_library && s->answers.scheme[0] != '\0')

@@ -24,7 +24,16 @@ add_until() {
 echo "== 20 TB, sectors of 4 KiB, and a size that an enclosure has shortened"
 mkdir /mnt/disk2
 new_disk large $TWENTY_TB
+# As in Debian 13, these features are on unless they are named.
+install /dev/stdin "$DISKS/bin/mkfs.xfs" <<END
+#!/bin/bash
+[[ \$* == *rmapbt=* ]] || set -- -m rmapbt=1 "\$@"
+[[ \$* == *nrext64=* ]] || set -- -i nrext64=1 "\$@"
+exec $(command -v mkfs.xfs) "\$@"
+END
 add large | finds 'n6 is a new node in /mnt/disk1'
+rm "$DISKS/bin/mkfs.xfs"
+equal "features of XFS" "$(xfs_info /mnt/disk1 | grep -oE '(rmapbt|nrext64|bigtime)=.' | xargs)" 'rmapbt=0 bigtime=1 nrext64=0'
 at_least "free bytes of 20 TB" "$(df -B1 --output=avail /mnt/disk1 | tail -n 1)" 19500000000000
 new_disk native 2G 4096
 add native | finds 'n7 is a new node in /mnt/disk3'

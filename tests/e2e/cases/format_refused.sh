@@ -100,7 +100,10 @@ equal "sectors of the other disk" "$(changes_of other)" "$untouched"
 refused 'data at 100 MiB' "${terminal[@]}" "run=echo x | dd of=$image bs=1M seek=100 conv=notrunc" 'key=y\n' -- "${add[@]}"
 
 echo "== one disk that is not blank keeps the others from being formatted"
-refused 'no disk was changed' "$VSTACKFS" setup --address nas --disk "$DISKS/other" --disk "$disk" --yes
+both=("$VSTACKFS" setup --address nas --disk "$DISKS/other" --disk "$disk")
+refused 'data at 100 MiB' "${both[@]}" --yes
+zero 2G
+refused 'no disk was changed' "${terminal[@]}" "run=echo x | dd of=$image bs=1M seek=100 conv=notrunc" 'key=y\n' -- "${both[@]}"
 equal "sectors of the other disk" "$(changes_of other)" "$untouched"
 
 echo "== a partition, and a mounted disk with files"
