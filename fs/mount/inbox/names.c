@@ -112,8 +112,14 @@ int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox
 
     if (r == 0)
         r = names_make_with(fs, who, at.dir, at.text, at.len, mode, 0, NULL,
-                            hides ? NS_CREATE_UNPUBLISHED : 0, ret);
+                            hides ? NS_CREATE_UNPUBLISHED : 0, lease.mount, ret);
     inbox_lease_close(&lease);
+    /* The lease was lost, so look again. The locks of programs stay lost until they are released.
+     */
+    if (r == -ENOLCK && fs->exclusive_holders == 0) {
+        inbox_lease_all_names_end(fs->inbox);
+        r = -ESTALE;
+    }
     if (r < 0 || !hides || inbox_is_sync_marker(at.text, at.len))
         return r;
     inbox_dir_seen(fs->inbox, at.dir, at.text, at.len, ret);

@@ -208,14 +208,15 @@ static int make_inherit(struct vsfs *fs, const struct names_caller *who, struct 
 int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
                size_t len, uint32_t mode, uint32_t rdev, const char *target, struct ns_attr *ret)
 {
-    return names_make_with(fs, who, parent, name, len, mode, rdev, target, 0, ret);
+    return names_make_with(fs, who, parent, name, len, mode, rdev, target, 0, 0, ret);
 }
 
 int names_make_with(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                     const char *name, size_t len, uint32_t mode, uint32_t rdev, const char *target,
-                    uint32_t flags, struct ns_attr *ret)
+                    uint32_t flags, uint64_t lock_holder, struct ns_attr *ret)
 {
     struct ns_entry e = { .kind = NS_E_CREATE,
+                          .lock_holder = lock_holder,
                           .flags = flags,
                           .parent = parent,
                           .name = name,

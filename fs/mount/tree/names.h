@@ -49,10 +49,10 @@ int names_create(struct vsfs *fs, const struct names_caller *who, uint64_t paren
  * stored at once. The caller has checked that the name is free. */
 int names_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent, const char *name,
                size_t len, uint32_t mode, uint32_t rdev, const char *target, struct ns_attr *ret);
-/* The same with the `flags` of a CREATE entry. */
+/* The same with the `flags` and `lock_holder` of a CREATE entry. */
 int names_make_with(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
                     const char *name, size_t len, uint32_t mode, uint32_t rdev, const char *target,
-                    uint32_t flags, struct ns_attr *ret);
+                    uint32_t flags, uint64_t lock_holder, struct ns_attr *ret);
 /* Give a file another name. The caller has checked that the name is free. */
 int names_link(struct vsfs *fs, uint64_t ino, uint64_t parent, const char *name, size_t len,
                struct ns_attr *ret);

@@ -177,6 +177,7 @@ static int other_mount_lock(struct vsfs *fs, enum file_lock_type type)
 
 struct newcomer {
     struct vsfs *fs;
+    uint32_t mode;       /* of what it publishes */
     bool outlasts_lease; /* The first mount is frozen until its lease has expired. */
     bool has_run, has_published;
 };
@@ -195,9 +196,7 @@ static void newcomer_publish(void *arg)
     if (other_mount_lock(n->fs, FILE_LOCK_EXCLUSIVE) == 0) {
         n->has_published = inbox_stat(n->fs, inbox_name(ROOT, "CLIP", 4), &attr) == -ENOENT;
         if (n->has_published)
-            assert_int_equal(
-                names_make_with(n->fs, &root, ROOT, "clip", 4, S_IFIFO | 0644, 0, NULL, 0, &attr),
-                0);
+            assert_int_equal(names_make(n->fs, &root, ROOT, "clip", 4, n->mode, 0, NULL, &attr), 0);
         assert_int_equal(other_mount_lock(n->fs, FILE_LOCK_NONE), 0);
     }
     if (n->outlasts_lease)
@@ -207,7 +206,7 @@ static void newcomer_publish(void *arg)
 static struct newcomer check_newcomer_after(unsigned requests, bool outlasts_lease)
 {
     struct names_rig rig, *r = &rig;
-    struct newcomer newcomer = { .outlasts_lease = outlasts_lease };
+    struct newcomer newcomer = { .mode = S_IFIFO | 0644, .outlasts_lease = outlasts_lease };
 
     names_rig_open(r);
     become_only_mount(r);
@@ -239,6 +238,31 @@ static void a_mount_that_starts_at_any_moment_of_a_publish_makes_no_twin(void **
         } while (newcomer.has_run);
         assert_in_range(wins, 1, requests - 1);
     }
+}
+
+static void a_mount_that_is_frozen_at_any_moment_of_a_mkdir_makes_no_twin(void **state)
+{
+    const struct names_caller root = { 0 };
+    struct newcomer newcomer;
+    unsigned requests = 0;
+
+    (void)state;
+    do {
+        struct names_rig rig, *r = &rig;
+        struct ns_attr attr;
+        int result;
+
+        names_rig_open(r);
+        become_only_mount(r);
+        newcomer = (struct newcomer){ .fs = r->fs, .mode = S_IFDIR | 0755, .outlasts_lease = true };
+        meta_fail_interleave(r->fs->meta, requests++, newcomer_publish, &newcomer);
+        result = inbox_make(r->fs, &root, INBOX, "CLIP", 4, S_IFDIR | 0755, 0, NULL, &attr);
+        meta_fail_interleave(r->fs->meta, 0, NULL, NULL);
+        assert_int_equal(result, newcomer.has_published ? -ESTALE : 0); /* The kernel repeats it. */
+        assert_int_equal(name_count(r, ROOT), 2);
+        names_rig_mkdir(r, INBOX, "next");
+        names_rig_close(r);
+    } while (newcomer.has_run);
 }
 
 static void the_only_mount_takes_one_lease_for_a_run_of_files(void **state)
@@ -285,6 +309,7 @@ int main(void)
         NAMES_TEST(a_directory_follows_a_new_spelling_of_its_counterpart),
         NAMES_TEST(a_large_directory_is_read_once),
         cmocka_unit_test(a_mount_that_starts_at_any_moment_of_a_publish_makes_no_twin),
+        cmocka_unit_test(a_mount_that_is_frozen_at_any_moment_of_a_mkdir_makes_no_twin),
         NAMES_TEST(the_only_mount_takes_one_lease_for_a_run_of_files),
         NAMES_TEST(the_lease_of_all_names_ends_with_its_last_user_once_there_is_another_mount),
     };
