@@ -183,6 +183,7 @@ static void on_signal(struct supervisor *s)
     while (read(s->signal_fd, &info, sizeof(info)) == sizeof(info)) {
         if (info.ssi_signo == SIGCHLD) {
             supervisor_collect(s);
+            supervisor_collect_page(s);
         } else if (info.ssi_signo == SIGHUP) {
             log_file_reopen();
             if (s->current.pid != 0)
@@ -434,8 +435,11 @@ static int64_t retry_page(struct supervisor *s)
 
     if (!is_serving || s->page_retry_ns == 0)
         return 0;
-    if (s->page_retry_ns <= now_ns())
-        supervisor_start_page(s, &lines);
+    if (s->page_retry_ns > now_ns())
+        return s->page_retry_ns;
+    if (!handover_header()->has_page_error)
+        vs_warn("mount %s: the web page has exited -> starting it again", mountpoint(s));
+    supervisor_start_page(s, &lines);
     return s->page_retry_ns;
 }
 

@@ -190,6 +190,19 @@ void supervisor_collect(struct supervisor *s)
 
 /* ---- the web page ---- */
 
+void supervisor_collect_page(struct supervisor *s)
+{
+    siginfo_t info = { .si_pid = 0 };
+
+    if (s->page.pid == 0 ||
+        waitid(P_PID, (id_t)s->page.pid, &info, WEXITED | WNOHANG | WNOWAIT) < 0)
+        return;
+    if (info.si_pid == 0)
+        return;
+    vs_child_end(&s->page);
+    s->page_retry_ns = vs_now_ns(&vs_clock_system) + PAGE_RETRY_NS;
+}
+
 static void note_page_failure(struct supervisor *s, const char *why, char **ret_lines)
 {
     struct handover_header *header = handover_header();

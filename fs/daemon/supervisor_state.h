@@ -50,7 +50,7 @@ struct supervisor {
     struct mount_watchdog watchdog;
     struct vs_child page;
     uint16_t page_port;
-    int64_t page_retry_ns; /* when a page that has failed to start is tried again; 0: never */
+    int64_t page_retry_ns; /* when a page that does not run is tried again; 0: never */
     struct link_message message;
 };
 
@@ -66,6 +66,8 @@ void supervisor_collect(struct supervisor *s);
  * or why it has failed, or is NULL. The library does not depend on it: a failure is shown in the
  * status, and sets s->page_retry_ns. */
 void supervisor_start_page(struct supervisor *s, char **ret_lines);
+/* If the page has exited, collect it and set s->page_retry_ns. */
+void supervisor_collect_page(struct supervisor *s);
 void supervisor_close_fd(int *fd);
 
 #endif

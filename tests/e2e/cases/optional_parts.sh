@@ -37,6 +37,9 @@ kill $other
 wait $other || :
 cured_now_by web_page true # It starts by itself.
 curl -sSf --noproxy '*' -o /dev/null "http://$page/"
+kill -KILL "$(pgrep -P "$(vs_pid)" -f -- --page)"
+await "$PATIENCE_S" grep -q 'the web page has exited' "$DATA/vstackfs.log"
+await "$PATIENCE_S" curl -sSf --noproxy '*' "http://$page/"
 vs_umount
 rm "$WORK/posts"
 
