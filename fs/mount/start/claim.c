@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/cluster/file.h"
+#include "common/os/mount_table.h"
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
@@ -58,7 +59,9 @@ static bool claim_lacks(const char *dir, const char *name)
 
 int data_claim_check(const struct vsfs_options *o, char why[VS_WHY_BYTES])
 {
-    char other[256];
+    /* Each mount leaves staging/; a restored library has only meta/. */
+    const bool is_new = claim_lacks(o->data_dir, "staging") && claim_lacks(o->data_dir, "meta");
+    char other[256], mount_point[PATH_MAX];
 
     if (o->cluster_file != NULL) {
         VS_AUTO_FREE struct cluster_json *file = calloc(1, sizeof(*file));
@@ -72,9 +75,13 @@ int data_claim_check(const struct vsfs_options *o, char why[VS_WHY_BYTES])
         if (r < 0)
             return r;
     }
-    /* Each mount leaves staging/; a restored library has only meta/. */
-    if (o->existing && claim_lacks(o->data_dir, "staging") && claim_lacks(o->data_dir, "meta"))
+    if (is_new && o->existing)
         return data_dir_refuse_new(o, why);
+    if (is_new && o->cluster_file == NULL && mount_table_disk_is_missing(o->data_dir, mount_point))
+        return vs_explain(-ENODEV, why,
+                          "%.200s is in /etc/fstab, but is not mounted; no library was created: "
+                          "mount that disk",
+                          mount_point);
     if (claim_judge(o->data_dir, o->cluster_file, other) == 0)
         return 0;
     vs_why_printf(why,
