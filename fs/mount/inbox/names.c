@@ -114,12 +114,8 @@ int inbox_dir_make(struct vsfs *fs, const struct names_caller *who, struct inbox
         r = names_make_with(fs, who, at.dir, at.text, at.len, mode, 0, NULL,
                             hides ? NS_CREATE_UNPUBLISHED : 0, lease.mount, ret);
     inbox_lease_close(&lease);
-    /* The lease was lost, so look again. The locks of programs stay lost until they are released.
-     */
-    if (r == -ENOLCK && fs->exclusive_holders == 0) {
+    if (r == -ENOLCK)
         inbox_lease_all_names_end(fs->inbox);
-        r = -ESTALE;
-    }
     if (r < 0 || !hides || inbox_is_sync_marker(at.text, at.len))
         return r;
     inbox_dir_seen(fs->inbox, at.dir, at.text, at.len, ret);
@@ -138,6 +134,9 @@ int inbox_make(struct vsfs *fs, const struct names_caller *who, uint64_t parent,
         r = inbox_dir_make(fs, who, inbox_name(parent, name, len), mode, ret);
     else if (r == 0)
         r = names_make(fs, who, parent, name, len, mode, rdev, target, ret);
+    /* The kernel repeats the call. A lost lock of a program would fail that, too. */
+    if (r == -ENOLCK && fs->exclusive_holders == 0)
+        return -ESTALE;
     if (r < 0)
         return r;
     inbox_name_made(fs, inbox_name(parent, name, len));

@@ -178,8 +178,8 @@ static int mount_point_check_empty(const char *path, char *why)
     }
     if (!empty)
         vs_why_printf(why,
-                      "%.200s is not empty: mounting would hide %.100s; move that away, or choose "
-                      "an empty directory",
+                      "%.200s is not empty: mounting would hide its files (%.100s); move them "
+                      "away, or choose an empty directory",
                       path, other);
     return empty ? 0 : -ENOTEMPTY;
 }

@@ -50,18 +50,18 @@ equal "the video" "$(<"$MNT/video")" wedding
 vs_refused 'mounted already' "${alerts[@]}" --data "$DATA" "$MNT"
 vs_umount
 mount -t tmpfs disk "$MNT/Shows"
-vs_refused 'would hide Shows' --data "$DATA" "$MNT"
+vs_refused 'its files .Shows' --data "$DATA" "$MNT"
 umount "$MNT/Shows"
 absent "$WORK/posts"
 
 echo "== a file there; the start is repeated, and the receiver is away at first"
 touch "$MNT/Movies/4K/clip" "$WORK/fail"
 for _ in 1 2 3; do
-    vs_refused 'would hide Movies' "${alerts[@]}" --data "$DATA" "$MNT"
+    vs_refused 'its files .Movies' "${alerts[@]}" --data "$DATA" "$MNT"
     rm -f "$WORK/fail"
 done
 posts_are 'unknown>down:not_mounted'
-jq -r .text "$WORK/posts" | finds 'would hide Movies'
+jq -r .text "$WORK/posts" | finds 'its files .Movies'
 rm -r "${MNT:?}"/*
 vs_mount "${alerts[@]}"
 await "$PATIENCE_S" posts_are 'unknown>down:not_mounted down>ok:none'
