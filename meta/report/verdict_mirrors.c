@@ -6,12 +6,24 @@
 #include <stdio.h>
 #include <string.h>
 
+#define LONG_AWAY_S (UINT64_C(60) * 86400)
+
 static bool is_overdue(const struct vs_json *mirror)
 {
     bool value = false;
 
     (void)vs_json_get_bool(mirror, "overdue", &value);
     return value;
+}
+
+static bool has_newer_disk(const struct vs_json *mirror)
+{
+    return vs_json_get(mirror, "has_newer_disk") != NULL;
+}
+
+static bool is_full(const struct vs_json *mirror)
+{
+    return strcmp(text_of(mirror, "failure"), "full") == 0;
 }
 
 static uint64_t damaged_copies(const struct vs_json *mirror)
@@ -51,15 +63,30 @@ static void add_operands(const struct verdict_facts *f, struct problem_list *p,
     problem_add_command(p, " %s", text_of(mirror, "destination"));
 }
 
+static void add_place(struct problem_list *p, const struct vs_json *mirror)
+{
+    problem_add_place(p, "%s", text_of(mirror, "destination"));
+    if (vs_json_get(mirror, "disk") != NULL)
+        problem_add_place(p, "disk %s", text_of(mirror, "disk"));
+}
+
 static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p,
                            const struct vs_json *mirror)
 {
-    problem_add_place(p, "%s", text_of(mirror, "destination"));
+    const char *destination = text_of(mirror, "destination");
+
+    add_place(p, mirror);
     if (is_source_hidden(mirror)) {
         verdict_remedy_ask_as_root(f, p);
         return;
     }
-    problem_add_remedy(p, "Check that %s is mounted, and run:", text_of(mirror, "destination"));
+    if (has_newer_disk(mirror))
+        problem_add_remedy(p, "Mount this disk at %s, and run:", destination);
+    else if (is_full(mirror))
+        problem_add_remedy(p,
+                           "Give %s more space, or mirror fewer folders. Then run:", destination);
+    else
+        problem_add_remedy(p, "Check that %s is mounted, and run:", destination);
     problem_add_command(p, "vstackfs mirror");
     add_operands(f, p, mirror);
 }
@@ -83,10 +110,10 @@ static void report_overdue(const struct verdict_facts *f, struct problem_list *p
     problem_begin(p, VERDICT_DEGRADED, "mirror_overdue", "The mirror is overdue");
     if (vs_json_get_u64(mirror, "completed_s", &completed_s) == 0 &&
         completed_s <= (uint64_t)f->now_s)
-        problem_add_consequence(p, "Files added or changed in the last %s may have no second copy",
+        problem_add_consequence(p, "Files added or changed in the last %s are not in this mirror",
                                 time_span_text((uint64_t)f->now_s - completed_s, span));
     else
-        problem_add_consequence(p, "No run has been complete, so files may have no second copy");
+        problem_add_consequence(p, "No run has been complete, so this mirror may lack files");
     add_run_remedy(f, p, mirror);
     add_forget_remedy(f, p, mirror);
 }
@@ -96,14 +123,20 @@ static void report_failure(const struct verdict_facts *f, struct problem_list *p
 {
     const char *failure = text_of(mirror, "failure");
 
-    if (strcmp(failure, "full") == 0)
+    if (is_full(mirror))
         problem_begin(p, VERDICT_DEGRADED, "mirror_failed", "The mirror's disk is full");
     else
         problem_begin(p, VERDICT_DEGRADED, "mirror_failed", "The last mirror run %s",
                       strcmp(failure, "refused") == 0 ? "was refused" : "has failed");
-    problem_add_consequence(
-        p, "New files may have no second copy. Another run names the cause and its remedy");
+    problem_add_consequence(p, "New files may have no second copy");
+    if (!is_full(mirror))
+        problem_add_consequence(p, "Another run names the cause and its remedy");
     add_run_remedy(f, p, mirror);
+    if (is_full(mirror) && !is_source_hidden(mirror)) {
+        problem_add_remedy(p, "Or mount a larger, empty disk in its place, and run:");
+        problem_add_command(p, "vstackfs mirror --new");
+        add_operands(f, p, mirror);
+    }
     add_forget_remedy(f, p, mirror);
 }
 
@@ -172,6 +205,26 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
                                     : "");
 }
 
+/* The backup is as new as its newest disk, so this is only a notice. */
+static void report_if_long_away(const struct verdict_facts *f, struct problem_list *p,
+                                const struct vs_json *mirror)
+{
+    uint64_t since_s = completed_s_of(mirror), overdue_s = 0, away_s;
+    char span[TIME_SPAN_BYTES];
+
+    if (since_s == 0)
+        (void)vs_json_get_u64(mirror, "created_s", &since_s);
+    (void)vs_json_get_u64(mirror, "overdue_s", &overdue_s);
+    away_s = (uint64_t)f->now_s > since_s ? (uint64_t)f->now_s - since_s : 0;
+    if (overdue_s == 0 || away_s <= overdue_s || away_s <= LONG_AWAY_S)
+        return;
+    problem_begin(p, VERDICT_OK, "mirror_disk_away", "A disk of the mirror has had no run for %s",
+                  time_span_text(away_s, span));
+    problem_add_consequence(p, "The disk that takes turns with it has a newer copy");
+    add_run_remedy(f, p, mirror);
+    add_forget_remedy(f, p, mirror);
+}
+
 void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
 {
     for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m)) {
@@ -184,7 +237,9 @@ void verdict_rule_mirrors(const struct verdict_facts *f, struct problem_list *p)
         add_run_remedy(f, p, m);
     }
     for (const struct vs_json *m = vs_json_first(f->mirrors); m != NULL; m = vs_json_next(m))
-        if (is_overdue(m))
+        if (has_newer_disk(m))
+            report_if_long_away(f, p, m);
+        else if (is_overdue(m))
             report_overdue(f, p, m);
         else if (text_of(m, "failure")[0] != '\0')
             report_failure(f, p, m);

@@ -83,7 +83,8 @@ def create(scene, dice, layout):
     if layout == 'offsite' or dice.chance(MIRROR_CHANCE):
         destination = '/mnt/offsite' if layout == 'offsite' else '/mnt/usb'
         scene.nightly_calls = [call_of(scene, 'mirror', MOUNTPOINT, destination)]
-        must(scene, scene.nightly_calls[0])
+        consent = [('--plain', None)] if scene.main.is_encrypted else []
+        must(scene, call_of(scene, 'mirror', MOUNTPOINT, destination, options=consent))
     must(scene, call_of(scene, 'backup', '/mnt/card/first.backup', options=[('--mount', MOUNTPOINT)]))
     scene.host.sync()
     scene.host.set_clocks(2 * DAY_S)

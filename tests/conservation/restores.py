@@ -21,7 +21,7 @@ EXIT_DAMAGED = 3
 
 def update_mirror(scene):
     """Return {path below the mirror: bytes} of its copies."""
-    must(scene, call_of(scene, 'mirror', scene.main.mountpoint, MIRROR))
+    must(scene, call_of(scene, 'mirror', scene.main.mountpoint, MIRROR, options=[('--plain', None)]))
     return {place.path: scene.contents[place.content] for place in sorted(scene.census.listings['usb'])
             if MIRROR_STATE not in place.path}
 

@@ -34,3 +34,12 @@ new_library() {
     mkdir -p "$1"
     MNT=$1 DATA=$1.data vs_mount "${@:2}"
 }
+
+# block_runs DEST: runs to this mirror of a whole library fail as a whole, so they only add. unblock_runs ends that.
+block_runs() {
+    rmdir "$1/.vstackfs-mirror/inbox"
+    touch "$1/.vstackfs-mirror/inbox"
+}
+unblock_runs() {
+    rm "$1/.vstackfs-mirror/inbox"
+}

@@ -1,4 +1,4 @@
-"""`mirror`. A complete run leaves an equal copy, a failed run takes nothing away, and old content is always kept.
+"""`mirror`. A complete run leaves an equal copy, a file that fails keeps its copy, and old content is always kept.
 
 What the user puts into a mirror stays, and so does what the library lacks at `--adopt`. A restore brings back all that
 the mirror has made, also after a kill.
@@ -50,7 +50,7 @@ def mirror_folder(world, dice):
     before, lost = contents(directory), probable_losses(world, top)
     # A restore, or a new directory of this name, needs --adopt.
     options = [option for option in ('--verify', '--adopt') if dice.chance(0.5)]
-    result = world.machine.execute('mirror', '--json', '--keep=3650d', '--overdue=never', *options,
+    result = world.machine.execute('mirror', '--json', '--plain', '--keep=3650d', '--overdue=never', *options,
                                    world.path(top), directory)
     report, after = json.loads(result.stdout), contents(directory)
     world.say(f'{top} {" ".join(options)}: {" ".join(result.stdout.split())} {result.stderr.strip()}')
@@ -66,8 +66,11 @@ def mirror_folder(world, dice):
         if '--adopt' not in options and before[path] not in visible(after).values():
             raise Violation('mirror did not freeze the copy of a probable loss', path)
     if result.returncode != 0:
-        if '--adopt' not in options and not report['frozen'] and not visible(before).items() <= after.items():
-            raise Violation('an incomplete mirror run deleted or replaced a file', top)
+        failed = {os.path.relpath(entry['path'], world.path(top)) for entry in report['failed']}
+        is_partial = report['frozen'] or failed and 'hold' not in report
+        for path, data in visible(before).items():
+            if '--adopt' not in options and (path in failed or not is_partial) and after.get(path) != data:
+                raise Violation('an incomplete mirror run deleted or replaced a file', path)
         return
     files = {path[len(top) + 1:]: file for path, file in world.model.files.items() if is_within(path, top)}
     has_writers = any(file.writers for file in files.values())
@@ -81,13 +84,13 @@ def mirror_folder(world, dice):
         raise Violation('a complete mirror run left a deleted file', unexplained)
     for path in world.model.permissions:
         if is_within(path, top) and not has_writers:
-            world.check_copied_permissions(path, directory + path[len(top):])
+            world.check_copied_permissions(path, directory + (path[len(top):] or f'/{STATE}/top'))
 
 
 def kill_mirror(world, dice):
     top, directory = some_mirror(world, dice)
     before = contents(directory)
-    world.machine.interrupt(['mirror', '--keep=3650d', '--overdue=never', world.path(top), directory],
+    world.machine.interrupt(['mirror', '--plain', '--keep=3650d', '--overdue=never', world.path(top), directory],
                             dice.pick(KILL_AFTER_S))
     world.say(top)
     if not set(before.values()) <= set(contents(directory).values()):
@@ -153,7 +156,7 @@ def restore_mirror(world, dice):
 def restore_second_library(world, dice):
     top, _ = some_mirror(world, dice)
     with second_library(world, 'offsite') as offsite:
-        result = world.machine.execute('mirror', '--new', '--overdue=never', world.path(top), offsite)
+        result = world.machine.execute('mirror', '--plain', '--new', '--overdue=never', world.path(top), offsite)
         world.say(f'{top}: {result.stdout.strip()}')
         if os.path.exists(f'{offsite}/{STATE}/paths'):
             check_restore(world, dice, offsite, top)

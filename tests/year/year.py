@@ -13,6 +13,7 @@ from world import NotNow
 HOLIDAY_DAYS, FULL_DAYS, CAMERA_DAYS = 10, 6, 30
 NEARLY_FULL_BYTES = 200 << 20  # The trash yields below 256 MiB.
 KEPT_DAYS_MAX = 30 + 2 * HOLIDAY_DAYS + disasters.CORRUPTION_DAYS
+MIRROR_RUNS_MAX = KEPT_DAYS_MAX + 365 - 30  # Its disk has space for a year.
 
 
 def do(home, activity):
@@ -135,7 +136,7 @@ class Year:
         oldest_s = min((entry['time_s'] for entry in due), default=self.home.host.now())
         if self.home.host.now() - oldest_s > KEPT_DAYS_MAX * DAY_S:
             raise Violation('the trash does not expire', entries)
-        if self.home.settings.has_mirror and len(os.listdir(MIRROR + '/.vstackfs-mirror/kept')) > KEPT_DAYS_MAX:
+        if self.home.settings.has_mirror and len(os.listdir(MIRROR + '/.vstackfs-mirror/kept')) > MIRROR_RUNS_MAX:
             raise Violation('the mirror does not expire', MIRROR)
 
     def live(self):

@@ -17,8 +17,8 @@ struct command {
     struct vs_json *restore;               /* with --json and --restore */
 };
 
-static const char *const event_words[MIRROR_EVENTS] = { "failed",  "busy",    "foreign",
-                                                        "damaged", "expired", "planned" };
+static const char *const event_words[MIRROR_EVENTS] = { "failed",  "busy",    "foreign", "damaged",
+                                                        "expired", "planned", "inexact" };
 static atomic_bool is_stopped;
 
 static void stop(int signal_number)
@@ -92,7 +92,9 @@ static void print_text(const struct mirror *m, bool is_complete)
         (void)cli_fail("not complete: earlier copies that stay for now: %" PRIu64
                        "; " MIRROR_TRASH_HOLD_TEXT,
                        m->frozen);
-    else if (!is_complete && (m->no_space == 0 || !mirror_may_delete(m)))
+    else if (m->events[MIRROR_FAILED] > m->no_space && mirror_may_delete(m))
+        (void)cli_fail("not complete: the files that have failed keep their earlier copies");
+    else if (!is_complete && !mirror_may_delete(m))
         (void)cli_fail("not complete, so deleting and replacing wait for a later run: %s",
                        m->hold != NULL ? m->hold
                        : is_stopped    ? "interrupted"
@@ -146,7 +148,8 @@ static void record_outcome(const struct mirror *m, const struct cli_args *a, boo
 /* Begin another pass with the totals so far. `options` is the mirror before the first one. */
 static void reset_for_next_pass(struct command *c, const struct mirror *options)
 {
-    static const enum mirror_event repeated[] = { MIRROR_FAILED, MIRROR_BUSY, MIRROR_FOREIGN };
+    static const enum mirror_event repeated[] = { MIRROR_FAILED, MIRROR_BUSY, MIRROR_FOREIGN,
+                                                  MIRROR_INEXACT };
     struct mirror *m = &c->mirror, next = *options;
 
     next.adopts = false;
@@ -249,6 +252,7 @@ int cli_mirror(struct cli_args *a)
                                      .adopts = a->adopt,
                                      .is_dry_run = a->dry_run,
                                      .is_confirmed = a->yes,
+                                     .may_decrypt = a->plain,
                                      .bytes_per_s = a->bwlimit,
                                      .report = on_event,
                                      .source.is_stopped = &is_stopped } };

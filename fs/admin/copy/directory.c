@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
 #include "fs/admin/copy/copy.h"
+#include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -171,17 +172,18 @@ bool copy_directory_is_empty(int fd)
 static int copy_top(const struct copy_root *from, const struct copy_root *to)
 {
     const bool is_empty = copy_directory_is_empty(to->fd);
+    VS_AUTO_FD int top = mirror_settings_open_top(from->fd);
     char why[VS_WHY_BYTES];
     struct stat theirs, ours;
 
-    if (fstat(from->fd, &theirs) < 0 || fstat(to->fd, &ours) < 0)
+    if (fstat(top, &theirs) < 0 || fstat(to->fd, &ours) < 0)
         return cli_fail("%s: %s", to->path, strerror(errno));
     if (is_empty && (geteuid() == 0 || geteuid() == theirs.st_uid)) {
-        if (copy_attributes(from->fd, &theirs, to->fd, why) < 0)
+        if (copy_attributes(top, &theirs, to->fd, why) < 0)
             return cli_fail("%s: %s; run this as root", from->path, why);
         return fsync(to->fd) < 0 ? cli_fail("%s: %s", to->path, strerror(errno)) : 0;
     }
-    if (copy_directory_is_wider(&theirs, &ours) || copy_acl_is_missing(from->fd, to->fd))
+    if (copy_directory_is_wider(&theirs, &ours) || copy_acl_is_missing(top, to->fd))
         (void)cli_fail("warning: %s grants more access than the mirror %s; give both the same "
                        "owner, mode and ACL",
                        to->path, from->path);

@@ -141,8 +141,13 @@ static ssize_t xattr_names(int fd, char *names)
     return kept;
 }
 
+static bool is_user_xattr(const char *name)
+{
+    return strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) == 0;
+}
+
 /* ACLs come last, because setting one grants access. */
-static int xattrs_copy(int from, int to, char why[VS_WHY_BYTES])
+static int xattrs_copy(int from, int to, bool skips_user_xattrs, char why[VS_WHY_BYTES])
 {
     static const char *const acls[] = { ACL_DEFAULT, ACL_ACCESS };
     VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX), *value = malloc(XATTR_SIZE_MAX);
@@ -160,6 +165,8 @@ static int xattrs_copy(int from, int to, char why[VS_WHY_BYTES])
 
         at += is_listed ? (ssize_t)strlen(name) + 1 : 0;
         if (is_listed && (strcmp(name, ACL_ACCESS) == 0 || strcmp(name, ACL_DEFAULT) == 0))
+            continue;
+        if (skips_user_xattrs && is_user_xattr(name))
             continue;
         n = xattr_get(from, name, value);
         if (n >= 0)
@@ -197,12 +204,11 @@ int copy_xattrs_merge(int from, int to, char why[VS_WHY_BYTES])
     if (len < 0)
         return vs_explain((int)len, why, "cannot list its attributes: %s", strerror((int)-len));
     for (const char *name = names; name < names + len; name += strlen(name) + 1) {
-        const bool is_user = strncmp(name, USER_PREFIX, strlen(USER_PREFIX)) == 0;
         ssize_t n;
 
         if (xattr_matches(from, to, name))
             continue;
-        n = is_user ? xattr_get(from, name, value) : -EPERM;
+        n = is_user_xattr(name) ? xattr_get(from, name, value) : -EPERM;
         if (n >= 0)
             n = setxattr(copy_fd_path(to, path), name, value, (size_t)n, XATTR_CREATE) < 0 ? -errno
                                                                                            : 0;
@@ -230,12 +236,16 @@ int copy_xattrs_prune(int from, int to)
     return len < 0 ? (int)len : 0;
 }
 
+static bool has_owner_and_mode(const struct stat *copy, const struct stat *st)
+{
+    return copy->st_mode == st->st_mode && copy->st_uid == st->st_uid && copy->st_gid == st->st_gid;
+}
+
 bool copy_attributes_match(int from, const struct stat *st, int to)
 {
     struct stat copy;
 
-    return fstat(to, &copy) == 0 && copy.st_mode == st->st_mode && copy.st_uid == st->st_uid &&
-           copy.st_gid == st->st_gid && copy_xattrs_match(from, to) &&
+    return fstat(to, &copy) == 0 && has_owner_and_mode(&copy, st) && copy_xattrs_match(from, to) &&
            xattr_matches(from, to, ACL_ACCESS);
 }
 
@@ -266,7 +276,7 @@ int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYT
     if (r == 0 && fchownat(to, "", st->st_uid, st->st_gid, AT_EMPTY_PATH) < 0)
         r = refused(why, "owner and group");
     if (r == 0)
-        r = xattrs_copy(from, to, why);
+        r = xattrs_copy(from, to, false, why);
     if (r == 0 && has_mode && chmod(path, st->st_mode & ALLPERMS) < 0)
         r = refused(why, "mode");
     if (r == 0 && (!copy_attributes_match(from, st, to) || fstat(to, &copy) < 0 ||
@@ -274,6 +284,84 @@ int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYT
         r = vs_explain(-EOPNOTSUPP, why, "the destination does not keep its attributes");
     if (r < 0 && has_mode)
         (void)chmod(path, S_ISDIR(st->st_mode) ? 0700 : 0600);
+    return r;
+}
+
+static int remove_user_xattrs(int fd)
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX);
+    const ssize_t len = xattr_names(fd, names);
+    char path[COPY_FD_PATH_BYTES];
+
+    for (ssize_t at = 0; at < len; at += (ssize_t)strlen(names + at) + 1)
+        if (is_user_xattr(names + at) && removexattr(copy_fd_path(fd, path), names + at) < 0)
+            return -errno;
+    return len < 0 ? (int)len : 0;
+}
+
+/* Returns 1 if one does not fit. */
+static int add_user_xattrs(int from, int to, char why[VS_WHY_BYTES])
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX), *value = malloc(XATTR_SIZE_MAX);
+    const ssize_t len = value != NULL ? xattr_names(from, names) : -ENOMEM;
+    char path[COPY_FD_PATH_BYTES];
+    int r = 0;
+
+    if (len < 0)
+        return vs_explain((int)len, why, "cannot list its attributes: %s", strerror((int)-len));
+    for (const char *name = names; name < names + len; name += strlen(name) + 1) {
+        ssize_t n = is_user_xattr(name) ? xattr_get(from, name, value) : -ENODATA;
+
+        if (n >= 0)
+            n = setxattr(copy_fd_path(to, path), name, value, (size_t)n, 0) < 0 ? -errno : 0;
+        if (n == -ENOSPC || n == -E2BIG || n == -ERANGE)
+            r = vs_explain(1, why, "the disk cannot store its attribute %s", name);
+        else if (n < 0 && n != -ENODATA)
+            return vs_explain((int)n, why, "cannot copy the attribute %s: %s", name,
+                              strerror((int)-n));
+    }
+    return r;
+}
+
+/* ACLs share their space with the user attributes, and get it first. */
+static int set_attributes_that_fit(int from, const struct stat *st, int to, char why[VS_WHY_BYTES])
+{
+    const bool has_mode = !S_ISLNK(st->st_mode);
+    char path[COPY_FD_PATH_BYTES];
+    struct stat copy;
+    int r = remove_user_xattrs(to);
+
+    copy_fd_path(to, path);
+    if (r < 0)
+        return vs_explain(r, why, "cannot update its attributes: %s", strerror(-r));
+    if (fchownat(to, "", st->st_uid, st->st_gid, AT_EMPTY_PATH) < 0)
+        return refused(why, "owner and group");
+    r = xattrs_copy(from, to, true, why);
+    if (r < 0)
+        return r;
+    if (has_mode && chmod(path, (st->st_mode & ALLPERMS) | S_IWUSR) < 0)
+        return refused(why, "mode");
+    r = add_user_xattrs(from, to, why);
+    if (r < 0)
+        return r;
+    if ((has_mode && chmod(path, st->st_mode & ALLPERMS) < 0) || fstat(to, &copy) < 0)
+        return refused(why, "mode");
+    if (!has_owner_and_mode(&copy, st) || !xattr_matches(from, to, ACL_ACCESS))
+        return vs_explain(-EOPNOTSUPP, why, "the destination does not keep its attributes");
+    if (llabs((long long)copy.st_mtime - st->st_mtime) > TIME_TOLERANCE_S)
+        return vs_explain(1, why, "the disk cannot store its modification time");
+    return r;
+}
+
+int copy_attributes_that_fit(int from, const struct stat *st, int to, char why[VS_WHY_BYTES])
+{
+    char path[COPY_FD_PATH_BYTES];
+    int r = copy_attributes(from, st, to, why);
+
+    if (r < 0) /* It has set the times as far as that is possible. */
+        r = set_attributes_that_fit(from, st, to, why);
+    if (r < 0 && !S_ISLNK(st->st_mode))
+        (void)chmod(copy_fd_path(to, path), S_ISDIR(st->st_mode) ? 0700 : 0600);
     return r;
 }
 
@@ -288,7 +376,7 @@ void copy_accepted_attributes(int from, const struct stat *st, int to)
     for (ssize_t at = 0; at < len; at += (ssize_t)strlen(names + at) + 1) {
         const ssize_t n = xattr_get(from, names + at, value);
 
-        if (n >= 0 && strncmp(names + at, USER_PREFIX, strlen(USER_PREFIX)) == 0)
+        if (n >= 0 && is_user_xattr(names + at))
             (void)setxattr(path, names + at, value, (size_t)n, 0);
     }
     (void)utimensat(AT_FDCWD, path, times, 0);
@@ -367,33 +455,66 @@ static void pace(struct copy_meter meter, int64_t began_ns, size_t bytes)
     }
 }
 
+/* Return where the hole at `at` ends, which is `at` if there is none or that is unknown. */
+static uint64_t end_of_hole(int fd, uint64_t at)
+{
+    const off_t data = lseek(fd, (off_t)at, SEEK_DATA);
+    struct stat st;
+
+    if (data >= 0)
+        return (uint64_t)data;
+    return errno == ENXIO && fstat(fd, &st) == 0 ? (uint64_t)st.st_size : at;
+}
+
+/* Read a range into `bytes`, and write its digest. */
+static int read_range(int from, uint64_t at, uint8_t *bytes, size_t len,
+                      uint8_t ret[VS_SHA256_BYTES], char why[VS_WHY_BYTES])
+{
+    const ssize_t n = lseek(from, (off_t)at, SEEK_SET) < 0 ? -errno : fd_read_all(from, bytes, len);
+
+    if (n != (ssize_t)len)
+        return vs_explain(-EIO, why, "cannot read it: %s",
+                          n < 0 ? strerror((int)-n) : "it has become shorter");
+    vs_sha256(bytes, len, ret);
+    return 0;
+}
+
 int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct copy_meter meter,
                  char why[VS_WHY_BYTES])
 {
     const size_t range = size < SAFE_RANGE_BYTES ? size : SAFE_RANGE_BYTES;
     VS_AUTO_FREE uint8_t *bytes = malloc(range + 1);
+    const bool skips_holes = !meter.reads_holes && size > range;
+    uint8_t digest[VS_SHA256_BYTES], hole_digest[VS_SHA256_BYTES];
+    bool has_hole_digest = false;
+    uint64_t hole_end = 0;
     struct stat st;
     int r = bytes != NULL ? 0 : -ENOMEM;
 
     for (uint64_t at = 0; r == 0 && at < size; at += range) {
         const size_t len = size - at < range ? size - at : range;
         const int64_t began_ns = vs_now_ns(&vs_clock_system);
-        uint8_t digest[VS_SHA256_BYTES];
-        ssize_t n;
+        bool is_hole;
 
         if (*meter.is_stopped)
             return vs_explain(-ECANCELED, why, "interrupted");
-        n = lseek(from, (off_t)at, SEEK_SET) < 0 ? -errno : fd_read_all(from, bytes, len);
-        if (n != (ssize_t)len)
-            return vs_explain(-EIO, why, "cannot read it: %s",
-                              n < 0 ? strerror((int)-n) : "it has become shorter");
-        vs_sha256(bytes, len, digest);
-        r = vs_buf_append(digests, digest, sizeof(digest), DIGESTS_BYTES_MAX);
-        if (r == 0 && to >= 0)
+        if (skips_holes && hole_end <= at)
+            hole_end = end_of_hole(from, at);
+        is_hole = len == range && hole_end >= at + len;
+        if (is_hole && !has_hole_digest) {
+            memset(bytes, 0, range);
+            vs_sha256(bytes, range, hole_digest);
+            has_hole_digest = true;
+        }
+        if (!is_hole && read_range(from, at, bytes, len, digest, why) < 0)
+            return -EIO;
+        r = vs_buf_append(digests, is_hole ? hole_digest : digest, sizeof(digest),
+                          DIGESTS_BYTES_MAX);
+        if (r == 0 && to >= 0 && !is_hole)
             r = write_extents(from, to, bytes, (off_t)at, (off_t)(at + len));
         if (meter.bytes != NULL)
             *meter.bytes += len;
-        pace(meter, began_ns, len);
+        pace(meter, began_ns, is_hole ? 0 : len);
     }
     if (r == 0 && to >= 0 &&
         (fstat(to, &st) < 0 || ((uint64_t)st.st_size < size && ftruncate(to, (off_t)size) < 0) ||

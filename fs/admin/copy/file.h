@@ -30,6 +30,9 @@ int copy_rename_between(int from_dir, const char *from, int dir, const char *to)
 /* Give `to` the owner, extended attributes (ACLs are among them), mode and times of `from`, whose
  * status is `st`, and check them. On failure only the owner of `to` has access to it. */
 int copy_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* The same, but without the user attributes and times that `to` cannot store. Returns 1 if there
+ * are any, and `why` names the last. */
+int copy_attributes_that_fit(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
 /* For a file system without modes: give `to` those times and user attributes that it accepts. */
 void copy_accepted_attributes(int from, const struct stat *st, int to);
 /* Whether `to` has all extended attributes of `from`. */
@@ -55,6 +58,7 @@ struct copy_meter {
     _Atomic uint64_t *bytes;
     const atomic_bool *is_stopped;
     uint64_t bytes_per_s; /* the highest average rate; 0: no limit */
+    bool reads_holes;     /* Do not take the file system's word for them. */
 };
 
 /* Read `size` bytes of `from`, and append the SHA-256 of each SAFE_RANGE_BYTES to `digests`. Unless

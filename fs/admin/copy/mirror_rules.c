@@ -1,6 +1,8 @@
 /* mirror_rules: see the header. */
 #include "fs/admin/copy/mirror_rules.h"
 
+#define FREE_SHARE 10
+
 enum mirror_claim mirror_claim_decide(const struct mirror_evidence *e)
 {
     /* Without a list, only the source can show where the mirror has put a file. A directory is
@@ -26,6 +28,22 @@ bool mirror_share_has(struct mirror_share share, uint64_t inode)
     const uint64_t days_since_turn = (share.last_day + inode) % MIRROR_SCRUB_DAYS;
 
     return days_since_turn < share.days;
+}
+
+int64_t mirror_longest_keep_s(int64_t keep_s)
+{
+    const bool uses_spare_space = keep_s >= MIRROR_KEEP_S_DEFAULT && keep_s < MIRROR_KEEP_S_SPARE;
+
+    return uses_spare_space ? MIRROR_KEEP_S_SPARE : keep_s;
+}
+
+uint64_t mirror_shortage_bytes(uint64_t total_bytes, uint64_t free_bytes, uint64_t missing_bytes)
+{
+    const uint64_t wanted_bytes = total_bytes / FREE_SHARE + missing_bytes;
+
+    if (total_bytes == 0) /* Only a failed write shows that it is full. */
+        return missing_bytes;
+    return wanted_bytes > free_bytes ? wanted_bytes - free_bytes : 0;
 }
 
 mode_t mirror_narrowed_mode(const struct stat *mirrored, const struct stat *target,

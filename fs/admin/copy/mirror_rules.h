@@ -1,5 +1,5 @@
-/* mirror_rules: decides which names in a mirror it may delete, which copies a run reads, and what
- * access a restore leaves.
+/* mirror_rules: decides which names in a mirror it may delete, which copies a run reads, how long
+ * old files stay, and what access a restore leaves.
  *
  * Pure. */
 #ifndef VS_FS_ADMIN_COPY_MIRROR_RULES_H
@@ -41,6 +41,16 @@ struct mirror_share {
 /* Days count from 1970. `done_day` is the `last_day` of the previous share; 0: there was none. */
 struct mirror_share mirror_share_after(uint64_t done_day, uint64_t today);
 bool mirror_share_has(struct mirror_share share, uint64_t inode);
+
+#define MIRROR_KEEP_S_DEFAULT (INT64_C(30) * 86400)
+#define MIRROR_KEEP_S_SPARE   (INT64_C(365) * 86400)
+
+/* Return how long old files stay while the disk has space, if they must stay for `keep_s`. Whoever
+ * has chosen less than the default wants them gone by then. */
+int64_t mirror_longest_keep_s(int64_t keep_s);
+/* Return how much old files must free so that `missing_bytes` fit, and a tenth of the disk stays
+ * free. `total_bytes` is 0 if it is unknown. */
+uint64_t mirror_shortage_bytes(uint64_t total_bytes, uint64_t free_bytes, uint64_t missing_bytes);
 
 /* Return the mode of the directory `target` without the access of those whom `mirrored` keeps out.
  * `has_same_acl`: their group bits mean the same. */

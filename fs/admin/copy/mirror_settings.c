@@ -31,6 +31,13 @@ static int update_text(int fd, const char *name, const char *text)
     return fsetxattr(fd, name, text, strlen(text), 0) < 0 ? -errno : 0;
 }
 
+int mirror_settings_open_top(int root)
+{
+    const int fd = copy_open_directory(root, COPY_MIRROR_DIRECTORY "/" SETTINGS_TOP_NAME, false);
+
+    return fd == -ENOENT ? copy_open_directory(root, "", false) : fd;
+}
+
 struct vs_json *mirror_settings_load(int fd, const char *name)
 {
     struct vs_json *j = NULL;

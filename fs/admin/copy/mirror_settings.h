@@ -15,7 +15,11 @@
                              */
 /* An empty directory in COPY_MIRROR_DIRECTORY has the owner, mode and ACL of this one. */
 #define SETTINGS_INBOX_NAME "inbox"
+/* Another has the attributes of the mirrored directory, because the top of a mirror is private. */
+#define SETTINGS_TOP_NAME   "top"
 
+/* Open the directory that has those attributes; in a mirror of version 1.2 or older, `root`. */
+int mirror_settings_open_top(int root);
 /* Return one of these attributes, for the caller to free, or NULL. */
 struct vs_json *mirror_settings_load(int fd, const char *name);
 /* This may make the copy writable, so its mode must be set afterwards. */

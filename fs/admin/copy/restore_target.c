@@ -39,7 +39,8 @@ static bool is_mirrored_directory(const struct copy *c, const char *folder)
 /* Returns 1 if the target admits somebody whom the mirror keeps out, or a negative errno. */
 static int find_narrowed_mode(const struct copy *c, mode_t *ret)
 {
-    const int mirror = c->sources->fd, target = c->destinations->fd;
+    VS_AUTO_FD int mirror = mirror_settings_open_top(c->sources->fd);
+    const int target = c->destinations->fd;
     const bool has_same_acl =
         !copy_acl_is_missing(mirror, target) && !copy_acl_is_missing(target, mirror);
     struct stat theirs, ours;
@@ -85,15 +86,16 @@ int restore_top_permissions(const struct copy *c)
     const struct copy_root *from = c->sources, *to = c->destinations;
     /* The permissions of one folder must not become those of a whole library. */
     const bool stands_for_mirror = c->target.was_mirrored || restore_folder(c)[0] != '\0';
+    VS_AUTO_FD int top = mirror_settings_open_top(from->fd);
     char why[VS_WHY_BYTES];
     struct stat theirs;
     mode_t mode = 0;
     int r;
 
     if (c->target.is_empty && stands_for_mirror) {
-        if (fstat(from->fd, &theirs) < 0)
+        if (fstat(top, &theirs) < 0)
             return cli_fail("%s: %s", from->path, strerror(errno));
-        if (copy_attributes(from->fd, &theirs, to->fd, why) < 0)
+        if (copy_attributes(top, &theirs, to->fd, why) < 0)
             return cli_fail("%s: %s; run this as root", from->path, why);
     }
     r = find_narrowed_mode(c, &mode);

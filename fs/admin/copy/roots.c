@@ -106,7 +106,28 @@ static bool is_of_type(dev_t device, const char *type)
     return mount_table_each(MOUNT_TABLE_OWN, type, has_device, &device) > 0;
 }
 
-static int root_open(struct copy_root *root, const char *path)
+/* A mirror has one destination, so it cannot take all branches. */
+static int refuse_pool(const struct copy *c, const struct copy_root *root, const char *path)
+{
+    char branch[CLI_PATH_BYTES] = "", source[CLI_QUOTED_BYTES], quoted[CLI_QUOTED_BYTES];
+    const bool is_mirror_destination = c->is_mirror && root == c->destinations;
+
+    if (!is_mirror_destination && !c->is_restore)
+        return cli_fail("%s: a mergerfs pool may overlap the other side; name its branches instead",
+                        path);
+    if (fgetxattr(root->fd, "user.mergerfs.fullpath", branch, sizeof(branch) - 1) <= 0)
+        snprintf(branch, sizeof(branch), "DIRECTORY");
+    if (c->is_restore)
+        return cli_fail(
+            "%s: a mirror is on one disk of this mergerfs pool; name it there, as in %s", path,
+            cli_quote(branch, quoted));
+    return cli_fail("%s: a mirror needs one file system, and this is a mergerfs pool. Give each of "
+                    "its disks the folders that fit, or mirror everything to one: vstackfs mirror "
+                    "%s %s",
+                    path, cli_quote(c->sources->path, source), cli_quote(branch, quoted));
+}
+
+static int root_open(const struct copy *c, struct copy_root *root, const char *path)
 {
     struct device_identity device;
     char missing[PATH_MAX];
@@ -124,8 +145,7 @@ static int root_open(struct copy_root *root, const char *path)
     /* A pool hides which disk has a file, who has it open, and whether it is the copy itself. */
     if (is_of_type(st.st_dev, MOUNT_TABLE_MERGERFS) ||
         fgetxattr(root->fd, "user.mergerfs.fullpath", NULL, 0) >= 0)
-        return cli_fail("%s: a mergerfs pool may overlap the other side; name its branches instead",
-                        path);
+        return refuse_pool(c, root, path);
     return 0;
 }
 
@@ -309,7 +329,8 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
     if (count > COPY_ROOTS_MAX + 1)
         return cli_fail("at most %d disks", COPY_ROOTS_MAX);
     for (unsigned i = 0; code == 0 && i < count; i++)
-        code = root_open(i < source_count ? &c->sources[c->source_count++]
+        code = root_open(c,
+                         i < source_count ? &c->sources[c->source_count++]
                                           : &c->destinations[c->destination_count++],
                          paths[i]);
     if (code == 0 && !c->is_mirror)

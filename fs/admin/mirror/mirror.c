@@ -10,16 +10,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A full disk says nothing against the source, and only deletions can cure it. A file that did not
- * fit keeps its earlier copy. */
 bool mirror_may_delete(const struct mirror *m)
 {
-    return m->hold == NULL && m->events[MIRROR_FAILED] == m->no_space && !*m->source.is_stopped;
+    return m->hold == NULL && !m->has_failed && !*m->source.is_stopped;
 }
 
 static bool is_complete(const struct mirror *m)
 {
-    return mirror_may_delete(m) && m->no_space == 0 && m->frozen == 0;
+    return mirror_may_delete(m) && m->events[MIRROR_FAILED] == 0 && m->frozen == 0;
 }
 
 static void fail(struct mirror *m, const struct copy *side, const struct copy_entry *e,
@@ -30,6 +28,13 @@ static void fail(struct mirror *m, const struct copy *side, const struct copy_en
     (void)vs_explain(error, why, "%s: %s", what, strerror(-error));
     m->no_space += error == -ENOSPC;
     mirror_report(m, MIRROR_FAILED, side, e, why);
+}
+
+/* A full disk says nothing against the source, and only deletions can cure it. */
+static void fail_run(struct mirror *m, const char *what, int error)
+{
+    m->has_failed |= error != -ENOSPC;
+    fail(m, &m->target, m->target.first, what, error);
 }
 
 /* Open the directory of the destination that has, or gets, the name `e`. */
@@ -49,22 +54,39 @@ bool mirror_is_obsolete(const struct mirror_name *n)
 
 /* ---- giving names ---- */
 
-/* Give a directory of the destination the attributes of its source. */
-static void update_directory(struct mirror *m, const struct copy_entry *e, bool syncs)
+static int open_copy_of_directory(const struct mirror *m, const struct copy_entry *e)
+{
+    if (e->parent != NULL)
+        return copy_open_directory(m->root, e->path, false);
+    if (mkdirat(m->state, SETTINGS_TOP_NAME, 0700) < 0 && errno != EEXIST)
+        return -errno;
+    return copy_open_directory(m->state, SETTINGS_TOP_NAME, false);
+}
+
+/* Give a directory of the destination the attributes of its source. Each gets a final call, which
+ * reports the result. */
+static void update_directory(struct mirror *m, const struct copy_entry *e, bool is_final)
 {
     VS_AUTO_FD int from = copy_open_directory(m->source.sources->fd, e->path, false);
-    VS_AUTO_FD int to = copy_open_directory(m->root, e->path, false);
+    VS_AUTO_FD int to = open_copy_of_directory(m, e);
     char why[VS_WHY_BYTES];
     struct stat st;
+    int r;
 
     if (m->has_lost_snapshot || from == -ENOENT ||
         (from == -ESTALE && mirror_snapshot_error(m, from) != from))
         return; /* It was deleted or renamed during the run, or the snapshot is gone. */
-    if (from < 0 || to < 0 || fstat(from, &st) < 0)
-        fail(m, &m->source, e, "cannot copy it", from < 0 ? from : to < 0 ? to : -errno);
-    else if (mirror_attributes(from, &st, to, why) < 0)
-        mirror_report(m, MIRROR_FAILED, &m->source, e, why);
-    else if (syncs && fsync(to) < 0)
+    if (from < 0 || to < 0 || fstat(from, &st) < 0) {
+        if (is_final)
+            fail(m, &m->source, e, "cannot copy it", from < 0 ? from : to < 0 ? to : -errno);
+        return;
+    }
+    r = mirror_attributes(from, &st, to, why);
+    if (!is_final)
+        return;
+    if (r != 0)
+        mirror_report(m, r < 0 ? MIRROR_FAILED : MIRROR_INEXACT, &m->source, e, why);
+    if (m->copied + m->renamed + m->removed > 0 && fsync(to) < 0)
         fail(m, &m->source, e, "cannot make its copy durable", -errno);
 }
 
@@ -271,7 +293,7 @@ static void save_paths(struct mirror *m, bool is_final)
     const int r = m->is_dry_run ? 0 : mirror_save_paths(m, is_final);
 
     if (r < 0)
-        fail(m, &m->target, m->target.first, "cannot save the list of its paths", r);
+        fail_run(m, "cannot save the list of its paths", r);
 }
 
 static void save_settings(struct mirror *m)
@@ -281,7 +303,7 @@ static void save_settings(struct mirror *m)
                                                                m->root, m->state);
 
     if (r < 0)
-        fail(m, &m->target, m->target.first, "cannot save the library's settings", r);
+        fail_run(m, "cannot save the library's settings", r);
 }
 
 static uint64_t count_damaged(const struct mirror *m)
@@ -306,6 +328,17 @@ static void keep_frozen_names(struct mirror *m)
     }
 }
 
+/* A file that cannot get its new path, or whose directory cannot, keeps its old one. */
+static void keep_copies_of_failed(struct mirror *m)
+{
+    for (struct copy_entry *e = m->source.first->next; e != NULL; e = e->next) {
+        if (e->parent->state == COPY_FAILED)
+            e->state = COPY_FAILED;
+        if (e->state == COPY_FAILED && !S_ISDIR(e->mode))
+            mirror_keep_copies(m, e->first_link);
+    }
+}
+
 int mirror_run(struct mirror *m)
 {
     if (!mirror_claim_names(m))
@@ -325,15 +358,16 @@ int mirror_run(struct mirror *m)
         return !is_complete(m);
     }
     place_all(m, false);
+    keep_copies_of_failed(m);
     remove_obsolete(m);
     place_all(m, true);
     if (is_complete(m))
         mirror_retire_staged(m);
     for (const struct copy_entry *e = m->source.last; e != NULL; e = e->previous)
         if (S_ISDIR(e->mode) && e->state == COPY_DONE)
-            update_directory(m, e, m->copied + m->renamed + m->removed > 0);
+            update_directory(m, e, true);
     if (syncfs(m->root) < 0) /* A name may leave the list only when its removal is durable. */
-        fail(m, &m->target, m->target.first, "cannot make it durable", -errno);
+        fail_run(m, "cannot make it durable", -errno);
     else
         save_paths(m, true);
     if (mirror_record_damage(m, count_damaged(m)) != 0)

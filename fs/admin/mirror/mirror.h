@@ -4,8 +4,8 @@
  * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
  * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:
  * new content goes to a free path, or waits in a staging directory. Only then, and only without an
- * error or a hold, does it rename, replace and delete. Failure: the next run continues, and finds
- * the staged files by their identity.
+ * hold, does it rename, replace and delete. Failure: a file that fails keeps its earlier copies.
+ * The next run continues, and finds the staged files by their identity.
  *
  * Threads: the caller's. */
 #ifndef VS_FS_ADMIN_MIRROR_MIRROR_H
@@ -28,6 +28,7 @@ enum mirror_event {
     MIRROR_DAMAGED, /* The copy differed from the unchanged source. */
     MIRROR_EXPIRED, /* The kept files of one run were deleted. */
     MIRROR_PLANNED, /* A dry run would change this. */
+    MIRROR_INEXACT, /* Its copy lacks a user attribute or the time, which the disk cannot store. */
     MIRROR_EVENTS,
 };
 
@@ -62,6 +63,7 @@ struct mirror {
     /* Set by the caller, as is `source.is_stopped`. */
     bool verifies, is_new, adopts, is_dry_run;
     bool is_confirmed;       /* Ask no questions. */
+    bool may_decrypt;        /* The copies of an encrypted library may be plain. */
     bool is_keep_in_minutes; /* The user may have meant months. */
     uint64_t bytes_per_s;
     int64_t keep_s, overdue_s; /* 0: as in the last run */
@@ -81,12 +83,13 @@ struct mirror {
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
-    const char *hold;       /* why nothing may be deleted, besides errors, or NULL */
+    const char *hold;       /* why nothing may be deleted, or NULL */
+    bool has_failed;        /* An error concerns more than one file, so nothing may be deleted. */
     struct mirror_freeze freeze;
     uint64_t frozen;                      /* obsolete copies that stay for that */
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
-    uint64_t events[MIRROR_EVENTS], no_space;
+    uint64_t events[MIRROR_EVENTS], no_space, missing_bytes; /* the last two: what did not fit */
     uint64_t copied, written_bytes, renamed, removed, verified, expired, without_checksum;
 };
 
@@ -101,6 +104,7 @@ int mirror_verify_alone(struct mirror *m, const char *path);
 void mirror_record_failure(const char *source, const char *destination, const char *failure);
 /* Say how to get space on a full destination. */
 void mirror_advise_on_space(struct mirror *m);
+/* The library keeps only the number of its runs, so that the disk can return. */
 int mirror_forget(const char *source, const char *destination);
 
 /* ---- between the parts: mirror_record.c ---- */
@@ -112,10 +116,12 @@ struct vs_json *mirror_records(const char *mount);
 /* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
 const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
                                          const char *text);
+/* Return the number of runs of a mirror at the time when it was forgotten, or 0. */
+uint64_t mirror_forgotten_runs(const char *mount, const char *id);
 /* Make a record with the history of `old`, which may be NULL. */
 struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                   const char *identity, const char *destination);
-/* A NULL `record` is removed. Returns the exit code. */
+/* Returns the exit code. */
 int mirror_record_save(const char *mount, const char *id, const struct vs_json *record);
 /* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
  * exit code. */
@@ -171,7 +177,10 @@ void mirror_report(struct mirror *m, enum mirror_event event, const struct copy 
                    const struct copy_entry *e, const char *text);
 /* Return the name of the destination with the path of `e`, or NULL. */
 struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
+/* Returns 1 if the copy is inexact (MIRROR_INEXACT). */
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* Keep the earlier copies of a file of the source, and whatever has its paths. */
+void mirror_keep_copies(struct mirror *m, const struct copy_entry *file);
 /* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */
 void mirror_fetch(struct mirror *m, struct copy_entry *file);
 

@@ -76,7 +76,7 @@ void mirror_check_report(const struct mirror_check *c, struct vs_json *report)
         cli_print_escaped(cli_text(r, "destination"));
         printf(": %s", answer);
         if (!has_all && !is_there)
-            fputs(": it is not reachable", stdout);
+            fputs(": it is not mounted, or only its owner may look", stdout);
         else if (c->files != 1)
             printf(": %" PRIu64 " of %" PRIu64 " files", c->present[i], c->files);
         putchar('\n');

@@ -20,7 +20,8 @@ struct fetch {
     struct stat st;
     struct vs_buf digests;
     char why[VS_WHY_BYTES];
-    char refused[VS_WHY_BYTES]; /* why the copy lacks an attribute, or "" */
+    int attributes;             /* the result of mirror_attributes() */
+    char refused[VS_WHY_BYTES]; /* its reason */
 };
 
 void mirror_report(struct mirror *m, enum mirror_event event, const struct copy *side,
@@ -56,7 +57,7 @@ int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_B
     mirror_make_writable(to);
     r = copy_xattrs_prune(from, to);
     return r < 0 ? vs_explain(r, why, "cannot update its attributes: %s", strerror(-r))
-                 : copy_attributes(from, st, to, why);
+                 : copy_attributes_that_fit(from, st, to, why);
 }
 
 /* ---- comparing ---- */
@@ -141,6 +142,22 @@ static bool is_in_doubt(struct fetch *f, int fd)
     return false;
 }
 
+/* Whether a copy looks equal but for a time that its disk cannot store. The staging directory
+ * shows what the disk makes of it. */
+static bool has_nearest_time(const struct fetch *f, const struct stat *copy)
+{
+    const struct timespec times[2] = { f->st.st_atim, f->st.st_mtim };
+    const bool is_in_every_range = f->st.st_mtime >= 0 && f->st.st_mtime <= INT32_MAX;
+    struct stat stored = f->st, probe;
+
+    if (is_in_every_range || f->m->is_dry_run)
+        return false;
+    if (futimens(f->m->stage, times) < 0 || fstat(f->m->stage, &probe) < 0)
+        return false;
+    stored.st_mtim = probe.st_mtim;
+    return mirror_looks_equal(&stored, copy);
+}
+
 /* Returns 1 if `name` in `dir` is a copy of the source; its attributes are then up to date. `n` is
  * NULL for a staged file. */
 static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_name *n)
@@ -155,7 +172,7 @@ static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_na
 
     if (fd < 0)
         return fd == -ENOENT ? 0 : fail(f, fd, "cannot open its copy");
-    looks_equal = mirror_looks_equal(&f->st, &st);
+    looks_equal = mirror_looks_equal(&f->st, &st) || has_nearest_time(f, &st);
     is_same_origin =
         mirror_origin(m->mark.id, fd, origin) && strcmp(origin, f->file->identity) == 0;
     may_be_equal = S_ISREG(st.st_mode) && S_ISREG(f->st.st_mode) && st.st_size == f->st.st_size;
@@ -182,7 +199,7 @@ static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_na
         if (r < 0)
             return fail(f, r, "cannot mark its copy");
     }
-    (void)mirror_attributes(f->source, &f->st, fd, f->refused);
+    f->attributes = mirror_attributes(f->source, &f->st, fd, f->refused);
     return 1;
 }
 
@@ -213,12 +230,12 @@ static int try_name(struct fetch *f, struct mirror_name *n)
     return 1;
 }
 
-static struct mirror_name *earlier_copies(const struct fetch *f)
+static struct mirror_name *earlier_copies(const struct mirror *m, const struct copy_entry *file)
 {
-    const uint64_t inode = snapshot_ino(f->entry->identity[1]);
+    const uint64_t inode = snapshot_ino(file->identity[1]);
     struct mirror_name *n;
 
-    HASH_FIND(hh, f->m->by_inode, &inode, sizeof(inode), n);
+    HASH_FIND(hh, m->by_inode, &inode, sizeof(inode), n);
     return n;
 }
 
@@ -230,7 +247,8 @@ static int find_copy(struct fetch *f)
     const bool is_twin_same = twin != NULL && strcmp(twin->identity, f->file->identity) == 0;
     int r = is_twin_same ? try_name(f, twin) : 0;
 
-    for (struct mirror_name *n = earlier_copies(f); r == 0 && n != NULL; n = n->same_inode)
+    for (struct mirror_name *n = earlier_copies(f->m, f->entry); r == 0 && n != NULL;
+         n = n->same_inode)
         if (n != twin && n->claim == MIRROR_CLAIM_OWN &&
             strcmp(n->identity, f->file->identity) == 0)
             r = try_name(f, n);
@@ -252,8 +270,7 @@ static int fill(struct fetch *f, int fd)
         return fail(f, r, "cannot mark the copy");
     if (is_regular && (r = mirror_set_checksum(fd, (uint64_t)f->st.st_size, &f->digests)) < 0)
         return fail(f, r, "cannot record the checksum of the copy");
-    (void)mirror_settings_save_own(f->source, &f->st, fd, f->refused);
-    (void)copy_attributes(f->source, &f->st, fd, f->refused);
+    f->attributes = mirror_attributes(f->source, &f->st, fd, f->refused);
     if (is_regular && fsync(fd) < 0)
         return fail(f, -errno, "cannot write the copy");
     if (!is_regular || !f->m->verifies)
@@ -330,6 +347,15 @@ static int fetch(struct fetch *f)
     return 0;
 }
 
+void mirror_keep_copies(struct mirror *m, const struct copy_entry *file)
+{
+    for (struct mirror_name *n = earlier_copies(m, file); n != NULL; n = n->same_inode)
+        n->is_settled = true;
+    for (const struct copy_entry *e = file; e != NULL; e = e->next_link)
+        if (mirror_twin(m, e) != NULL)
+            mirror_twin(m, e)->is_settled = true;
+}
+
 void mirror_fetch(struct mirror *m, struct copy_entry *file)
 {
     struct fetch f = { .m = m, .entry = file, .file = &m->files[file->number], .source = -1 };
@@ -339,15 +365,14 @@ void mirror_fetch(struct mirror *m, struct copy_entry *file)
     vs_buf_close(&f.digests);
     f.file->has_copy = r >= 0;
     m->no_space += r == -ENOSPC;
+    m->missing_bytes += r == -ENOSPC ? file->allocated_bytes : 0;
     if (r == -EBUSY)
         mirror_report(m, MIRROR_BUSY, &m->source, file, "it is being changed");
-    else if (r != -ECANCELED && (r < 0 || f.refused[0] != '\0'))
-        mirror_report(m, MIRROR_FAILED, &m->source, file, r < 0 ? f.why : f.refused);
-    if (r >= 0)
-        return;
-    for (struct mirror_name *n = earlier_copies(&f); n != NULL; n = n->same_inode)
-        n->is_settled = true;
-    for (const struct copy_entry *e = file; e != NULL; e = e->next_link)
-        if (mirror_twin(m, e) != NULL)
-            mirror_twin(m, e)->is_settled = true;
+    else if (r < 0 && r != -ECANCELED)
+        mirror_report(m, MIRROR_FAILED, &m->source, file, f.why);
+    else if (r >= 0 && f.attributes != 0)
+        mirror_report(m, f.attributes < 0 ? MIRROR_FAILED : MIRROR_INEXACT, &m->source, file,
+                      f.refused);
+    if (r < 0)
+        mirror_keep_copies(m, file);
 }

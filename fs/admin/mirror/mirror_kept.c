@@ -3,12 +3,15 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/os/free_space.h"
 #include "fs/admin/mirror/mirror.h"
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -18,6 +21,7 @@
 #define DESCRIPTORS_MAX 32
 #define DAY_S           86400
 #define RUN_NAME_BYTES  48
+#define NAMED_FILES_MAX 20
 
 /* The kept files of some runs. */
 struct tally {
@@ -28,6 +32,8 @@ struct tally {
 struct expiry {
     int64_t from_s, before_s; /* It concerns the runs of this period. */
     struct tally tally;
+    uint64_t wanted_bytes; /* An expiry ends when it has freed so much. */
+    unsigned names_left;   /* A count names so many files. */
 };
 
 typedef int visit_fn(struct mirror *m, int dir, const char *name, struct expiry *x);
@@ -99,12 +105,12 @@ int mirror_retire(struct mirror *m, int dir, const char *name, const char *path)
     return to < 0 ? to : renameat(dir, name, to, name) < 0 ? -errno : 0;
 }
 
-/* Call `visit` for each name in a directory of COPY_MIRROR_DIRECTORY. */
+/* Call `visit` for each name in a directory of COPY_MIRROR_DIRECTORY; for runs, oldest first. */
 static void visit_all(struct mirror *m, const char *directory, visit_fn *visit, struct expiry *x)
 {
     VS_AUTO_FD int dir = m->state < 0 ? m->state : copy_open_directory(m->state, directory, false);
     VS_AUTO_FREE struct dirent **names = NULL;
-    const int count = dir >= 0 ? scandirat(dir, ".", &names, NULL, NULL) : 0;
+    const int count = dir >= 0 ? scandirat(dir, ".", &names, NULL, alphasort) : 0;
     int r = count < 0 ? -errno : dir < 0 && dir != -ENOENT ? dir : 0;
     char why[VS_WHY_BYTES];
 
@@ -146,6 +152,7 @@ static struct run_walk {
     const struct mirror *m;
     size_t top_len; /* of the path of the run's directory, with a slash */
     bool deletes;
+    unsigned names_left;
     struct tally tally;
 } walk;
 
@@ -159,11 +166,21 @@ static bool is_frozen(const char *path)
                                 mirror_version_parse(origin).inode);
 }
 
+static void print_name(const char *path)
+{
+    fputs("  ", stderr);
+    for (; *path != '\0'; path++)
+        fputc(iscntrl((unsigned char)*path) ? '?' : *path, stderr);
+    fputc('\n', stderr);
+}
+
 static int visit_entry(const char *path, const struct stat *st, int type, struct FTW *position)
 {
     if (type != FTW_NS && !S_ISDIR(st->st_mode)) {
         if (position->level > 0 && is_frozen(path))
             return 0;
+        if (walk.tally.files < walk.names_left && position->level > 0)
+            print_name(path + walk.top_len);
         walk.tally.files++;
         walk.tally.bytes += (uint64_t)st->st_size;
     }
@@ -174,12 +191,14 @@ static int visit_entry(const char *path, const struct stat *st, int type, struct
 
 /* Count or delete the files of a run that are not frozen. */
 static int walk_run(const struct mirror *m, int dir, const char *name, bool deletes,
-                    struct tally *ret)
+                    unsigned names_left, struct tally *ret)
 {
     char path[COPY_FD_PATH_BYTES + COPY_NAME_BYTES], top[COPY_FD_PATH_BYTES];
 
     snprintf(path, sizeof(path), "%s/%s", copy_fd_path(dir, top), name);
-    walk = (struct run_walk){ .m = m, .top_len = strlen(path) + 1, .deletes = deletes };
+    walk = (struct run_walk){
+        .m = m, .top_len = strlen(path) + 1, .deletes = deletes, .names_left = names_left
+    };
     if (nftw(path, visit_entry, DESCRIPTORS_MAX, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) != 0)
         return -errno;
     *ret = walk.tally;
@@ -211,9 +230,10 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
     struct tally tally = { 0 };
     int r;
 
-    if (!is_run_within(name, x))
+    if (!is_run_within(name, x) || x->tally.bytes >= x->wanted_bytes)
         return 0;
-    r = walk_run(m, dir, name, !m->is_dry_run, &tally);
+    r = walk_run(m, dir, name, !m->is_dry_run, 0, &tally);
+    x->tally.bytes += tally.bytes;
     if (r < 0 || tally.files == 0)
         return r;
     snprintf(path, sizeof(path), "%s/" COPY_MIRROR_DIRECTORY "/" KEPT "/%s",
@@ -226,13 +246,24 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
 
 void mirror_expire(struct mirror *m)
 {
-    struct expiry x = { .from_s = INT64_MIN };
+    const int64_t keep_s = m->settings.keep_s;
+    struct expiry due = { .from_s = INT64_MIN, .wanted_bytes = UINT64_MAX }, spare = { 0 };
+    struct free_space space;
 
     VS_ASSERT(m->hold == NULL);
-    x.before_s = expiry_limit_s(m, m->settings.keep_s);
-    if (m->no_space > 0 && m->settings.keep_s == 1) /* It includes the files of the last second. */
-        x.before_s = INT64_MAX;
-    visit_all(m, KEPT, expire_run, &x);
+    due.before_s = expiry_limit_s(m, mirror_longest_keep_s(keep_s));
+    if (m->no_space > 0 && keep_s == 1) /* It includes the files of the last second. */
+        due.before_s = INT64_MAX;
+    visit_all(m, KEPT, expire_run, &due);
+
+    space = free_space_of(m->root);
+    spare.from_s = due.before_s;
+    spare.before_s = expiry_limit_s(m, keep_s);
+    spare.wanted_bytes =
+        mirror_shortage_bytes(space.total_bytes, space.free_bytes, m->missing_bytes);
+    if (m->no_space > 0 && spare.wanted_bytes == 0) /* A quota, say, has other limits. */
+        spare.wanted_bytes = m->missing_bytes + 1;
+    visit_all(m, KEPT, expire_run, &spare);
 }
 
 /* ---- the clock ---- */
@@ -289,33 +320,30 @@ void mirror_observe_clock(struct mirror *m, uint64_t running_s)
 static int count_run(struct mirror *m, int dir, const char *name, struct expiry *x)
 {
     struct tally tally = { 0 };
-    const int r = is_run_within(name, x) ? walk_run(m, dir, name, false, &tally) : 0;
+    const int r = is_run_within(name, x) ? walk_run(m, dir, name, false, x->names_left, &tally) : 0;
 
+    x->names_left -= tally.files < x->names_left ? (unsigned)tally.files : x->names_left;
     x->tally.files += tally.files;
     x->tally.bytes += tally.bytes;
     return r;
 }
 
+/* It never advises a shorter --keep: after ransomware, the old files are the only good ones. */
 void mirror_advise_on_space(struct mirror *m)
 {
     struct expiry all = { .from_s = INT64_MIN, .before_s = INT64_MAX };
-    const char *path = m->target.sources->path;
     char size[CLI_SIZE_BYTES];
 
     visit_all(m, KEPT, count_run, &all);
-    if (all.tally.bytes == 0) {
-        (void)cli_fail("%s is full, and has no old files that could go; it needs more space, or a "
-                       "smaller SOURCE",
-                       path);
-        return;
-    }
-    (void)cli_fail(
-        "%s is full. It keeps %s of deleted and replaced files in " COPY_MIRROR_DIRECTORY "/" KEPT
-        ". If you need none of them, a run with --keep 1s deletes them for good; then go back to "
-        "--keep %" PRId64 "d. Otherwise use a larger disk",
-        path, cli_size(all.tally.bytes, size),
-        m->settings.keep_s == MIRROR_KEEP_S_UNKNOWN ? 30
-                                                    : (m->settings.keep_s + DAY_S - 1) / DAY_S);
+    (void)cli_fail("%s is full, and %s did not fit. Use a larger disk, or mirror fewer folders to "
+                   "this one",
+                   m->target.sources->path, cli_size(m->missing_bytes, size));
+    if (all.tally.bytes > 0)
+        (void)cli_fail(
+            "it keeps %s of recently deleted and replaced files in " COPY_MIRROR_DIRECTORY "/" KEPT
+            ", which may be their last copies. Their space returns when they "
+            "expire",
+            cli_size(all.tally.bytes, size));
 }
 
 static void warn_of_short_trash(const struct mirror *m)
@@ -337,7 +365,8 @@ static void warn_of_short_trash(const struct mirror *m)
 int mirror_choose_keep(struct mirror *m)
 {
     const int64_t earlier_s = m->settings.keep_s;
-    struct expiry x = { .from_s = expiry_limit_s(m, earlier_s) };
+    struct expiry x = { .from_s = expiry_limit_s(m, mirror_longest_keep_s(earlier_s)) };
+    struct expiry named;
     char size[CLI_SIZE_BYTES];
 
     if (m->keep_s != 0)
@@ -355,12 +384,20 @@ int mirror_choose_keep(struct mirror *m)
                        "means minutes, and a year is --keep 365d",
                        m->settings.keep_s);
     x.before_s = expiry_limit_s(m, m->settings.keep_s);
+    named = x;
+    named.names_left = m->is_dry_run ? UINT_MAX : NAMED_FILES_MAX;
     if (m->settings.keep_s < earlier_s)
         visit_all(m, KEPT, count_run, &x);
-    if (x.tally.files == 0 || m->is_confirmed || m->is_dry_run)
+    if (x.tally.files == 0)
         return 0;
-    (void)cli_fail("the shorter --keep deletes old files for good: %" PRIu64 ", %s", x.tally.files,
-                   cli_size(x.tally.bytes, size));
+    (void)cli_fail("the shorter --keep deletes old files for good: %" PRIu64 ", %s. These may be "
+                   "their last copies:",
+                   x.tally.files, cli_size(x.tally.bytes, size));
+    visit_all(m, KEPT, count_run, &named);
+    if (x.tally.files > NAMED_FILES_MAX && !m->is_dry_run)
+        fputs("  and others, which --dry-run lists\n", stderr);
+    if (m->is_confirmed || m->is_dry_run)
+        return 0;
     if (cli_can_ask())
         return cli_require_consent(false);
     /* A nightly run must still copy the new files. */

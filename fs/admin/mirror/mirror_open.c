@@ -13,8 +13,6 @@
 #include <string.h>
 #include <sys/file.h>
 
-#define KEEP_S_DEFAULT (INT64_C(30) * 86400)
-
 const char *mirror_folder(const struct mirror *m)
 {
     const char *below = m->named.path + strlen(m->source.library.mount);
@@ -80,12 +78,52 @@ static int pair_existing(const struct mirror *m, const struct vs_json *record, c
                         "back, run vstackfs mirror --restore %s %s; to continue without them, use "
                         "--adopt",
                         path, source, path, source);
-    if (!m->adopts && m->mark.runs > cli_number(record, "runs"))
-        return cli_fail("%s: it is newer than %s, which was restored or has forgotten it; to bring "
+    if (m->adopts || m->mark.runs <= cli_number(record, "runs"))
+        return 0;
+    if (record != NULL)
+        return cli_fail("%s: it is newer than %s, which was restored to an earlier state; to bring "
                         "back what is missing, run vstackfs mirror --restore %s %s; otherwise use "
                         "--adopt",
                         path, source, path, source);
-    return 0;
+    if (m->mark.runs <= mirror_forgotten_runs(m->source.library.mount, m->mark.id))
+        return 0;
+    return cli_fail("%s: %s has no record of its last run. To continue it, use --adopt, which "
+                    "deletes nothing. Only if the library has lost files, run vstackfs mirror "
+                    "--restore %s %s, which also brings back those that you have deleted",
+                    path, source, path, source);
+}
+
+static bool is_encrypted(const struct copy_library *l)
+{
+    return vs_json_get(l->status, "encrypted") != NULL;
+}
+
+/* A mirror that has had a run from this directory has the consent already. */
+static int confirm_plain_copies(const struct mirror *m, const char *identity)
+{
+    const bool decrypts = is_encrypted(&m->source.library) && !is_encrypted(&m->target.library);
+    const char *path = m->target.sources->path;
+
+    if (!decrypts || m->may_decrypt || strcmp(m->mark.source, identity) == 0)
+        return 0;
+    (void)cli_fail(
+        "%s is encrypted, but its copies in %s would not be: whoever has that disk could "
+        "read them. To accept that, add --plain",
+        m->source.library.mount, path);
+    return m->is_dry_run ? 0 : cli_require_consent(m->is_confirmed);
+}
+
+/* The copies have the owners and modes of their sources, so only this keeps users from changing
+ * them. The mode also masks an ACL. */
+static void make_private(const struct mirror *m)
+{
+    struct stat st;
+
+    if (fstat(m->root, &st) == 0 && st.st_uid == geteuid() && (st.st_mode & ALLPERMS) == S_IRWXU)
+        return;
+    if (fchown(m->root, geteuid(), getegid()) < 0 || fchmod(m->root, S_IRWXU) < 0)
+        (void)cli_fail("warning: cannot make %s private, so other users may change the copies: %s",
+                       m->target.sources->path, strerror(errno));
 }
 
 /* Version 1.0 has the settings only in the library's record. */
@@ -102,7 +140,7 @@ static int load_settings(struct mirror *m, const struct vs_json *record)
             .clock.seen_s = (int64_t)cli_number(record, "completed_s"),
         };
     else if (r == -ENODATA)
-        m->settings = (struct mirror_settings){ .keep_s = m->mark.runs == 0 ? KEEP_S_DEFAULT
+        m->settings = (struct mirror_settings){ .keep_s = m->mark.runs == 0 ? MIRROR_KEEP_S_DEFAULT
                                                                             : MIRROR_KEEP_S_UNKNOWN,
                                                 .overdue_s = MIRROR_OVERDUE_S_DEFAULT };
     /* A restore leaves its options to the next run. */
@@ -184,6 +222,7 @@ static int save_mark(const struct mirror *m)
 static int begin_run(struct mirror *m, const struct vs_json *record, const char *identity,
                      bool is_first)
 {
+    make_private(m);
     if (m->adopts && !is_first && give_up_claims(m) != 0)
         return 1;
     memcpy(m->mark.source, identity, sizeof(m->mark.source));
@@ -213,6 +252,8 @@ static int pair(struct mirror *m, const char *identity)
         m->adopts = true;
     if ((is_first ? pair_new(m, records) : pair_existing(m, record, identity)) != 0)
         return 1;
+    if (confirm_plain_copies(m, identity) != 0)
+        return 1;
     if (load_settings(m, record) != 0 || open_state(m) != 0)
         return 1;
     mirror_observe_clock(m, cli_number(records, "running_s"));
@@ -232,6 +273,7 @@ static void on_source_event(struct copy *c, enum copy_event event, const char *p
     struct mirror *m = vs_container_of(c, struct mirror, source);
 
     (void)event;
+    m->has_failed = true; /* What seems deleted may be in the part that could not be listed. */
     m->events[MIRROR_FAILED]++;
     m->report(m, MIRROR_FAILED, path, text);
 }

@@ -2,12 +2,17 @@
  * its files. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/os/device.h"
+#include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/mirror/mirror.h"
+#include "node/drive/smart.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/xattr.h>
 
 #define DAMAGED_PATHS_MAX   10
@@ -72,17 +77,26 @@ const struct vs_json *mirror_record_find(const struct vs_json *records, const ch
 
 int mirror_record_save(const char *mount, const char *id, const struct vs_json *record)
 {
-    VS_AUTO_FREE char *text = record != NULL ? vs_json_print(record, false) : strdup("");
+    VS_AUTO_FREE char *text = vs_json_print(record, false);
     VS_AUTO_FD int fd = open(mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     char name[VALUE_BYTES];
 
     snprintf(name, sizeof(name), MIRRORS_XATTR_PREFIX "%.64s", id);
-    if (text == NULL || fd < 0 ||
-        (record ? fsetxattr(fd, name, text, strlen(text), 0) : fremovexattr(fd, name)) < 0 ||
-        fsync(fd) < 0)
+    if (text == NULL || fd < 0 || fsetxattr(fd, name, text, strlen(text), 0) < 0 || fsync(fd) < 0)
         return cli_fail("%s: cannot record the mirror in this directory: %s", mount,
                         strerror(errno));
     return 0;
+}
+
+uint64_t mirror_forgotten_runs(const char *mount, const char *id)
+{
+    VS_AUTO_FD int fd = open(mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    CLI_AUTO_JSON struct vs_json *remainder = NULL;
+    char name[VALUE_BYTES];
+
+    snprintf(name, sizeof(name), MIRRORS_XATTR_PREFIX "%.64s", id);
+    remainder = mirror_settings_load(fd, name);
+    return cli_number(remainder, "forgotten_runs");
 }
 
 static void copy_number(const struct vs_json *from, const char *key, struct vs_json *to)
@@ -117,6 +131,7 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                         "state_of_ms",
                                         "verified_s",
                                         "scrubbed_day",
+                                        "inexact",
                                         "damaged" };
     struct vs_json *j = vs_json_object();
 
@@ -128,7 +143,25 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
         copy_number(old, kept[i], j);
     copy_texts(old, "damaged_files", j);
+    if (vs_json_get_text(old, "disk") != NULL)
+        vs_json_set_text(j, "disk", vs_json_get_text(old, "disk"));
     return j;
+}
+
+/* Disks that take turns have one path, so messages need another name. */
+static void name_disk(const struct mirror *m, struct vs_json *record)
+{
+    char label[FSLABEL_MAX + 1] = "";
+    struct device_identity device;
+    struct smart_disk disk;
+
+    device_identify(m->root, &device);
+    device.names[strcspn(device.names, " ")] = '\0';
+    smart_disk_init(&disk, "", device.names);
+    if (disk.serial[0] != '\0')
+        vs_json_set_text(record, "disk", disk.serial);
+    else if (ioctl(m->root, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
+        vs_json_set_text(record, "disk", label);
 }
 
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
@@ -137,6 +170,8 @@ int mirror_record_begin(struct mirror *m, const struct vs_json *old)
         mirror_record_new(old, mirror_folder(m), m->mark.source, m->target.sources->path);
 
     m->record = j;
+    if (m->target.library.status == NULL)
+        name_disk(m, j);
     m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
     if (m->target.library.status ==
         NULL) /* A library scrubs itself, and its reads may cost money. */
@@ -255,6 +290,8 @@ int mirror_complete(struct mirror *m)
     vs_json_set_u64(m->record, "completed_s", now_s());
     vs_json_set_u64(m->record, "state_of_ms", m->began_ms);
     vs_json_set_u64(m->record, "completed_running_s", (uint64_t)m->settings.library_running_s);
+    if (m->events[MIRROR_INEXACT] + cli_number(m->record, "inexact") > 0)
+        vs_json_set_u64(m->record, "inexact", m->events[MIRROR_INEXACT]);
     if (m->verifies)
         vs_json_set_u64(m->record, "verified_s", now_s());
     return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
@@ -263,7 +300,7 @@ int mirror_complete(struct mirror *m)
 int mirror_forget(const char *source, const char *destination)
 {
     VS_AUTO_FREE char *path = realpath(destination, NULL);
-    CLI_AUTO_JSON struct vs_json *records = NULL;
+    CLI_AUTO_JSON struct vs_json *records = NULL, *remainder = vs_json_object();
     const struct vs_json *record;
     char mount[CLI_PATH_BYTES];
 
@@ -273,7 +310,8 @@ int mirror_forget(const char *source, const char *destination)
     record = mirror_record_find(records, "destination", path != NULL ? path : destination);
     if (record == NULL)
         return cli_fail("%s: no such mirror; vstackfs status lists them", destination);
-    return mirror_record_save(mount, cli_text(record, "id"), NULL);
+    vs_json_set_u64(remainder, "forgotten_runs", cli_number(record, "runs"));
+    return mirror_record_save(mount, cli_text(record, "id"), remainder);
 }
 
 int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s)

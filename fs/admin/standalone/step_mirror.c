@@ -10,10 +10,16 @@
 
 enum { SETTINGS, SERVICE_DROP_IN, TIMER_DROP_IN, FILE_COUNT };
 
+/* The plan says so, and the user confirms the plan. */
+static bool decrypts(const struct standalone *s)
+{
+    return s->key_file[0] != '\0' || standalone_data_has(s, "encrypted");
+}
+
 static void make_files(const struct standalone *s, struct own_file ret[FILE_COUNT])
 {
-    ret[SETTINGS] = own_file_make("mirror-main.conf", "SOURCE=%s\nDEST=%s\nOPTIONS=\n",
-                                  s->mountpoint, s->answers.mirror);
+    ret[SETTINGS] = own_file_make("mirror-main.conf", "SOURCE=%s\nDEST=%s\nOPTIONS=%s\n",
+                                  s->mountpoint, s->answers.mirror, decrypts(s) ? "--plain" : "");
     /* A dependency on the mount would prevent the run that tells the library of a missing disk. */
     ret[SERVICE_DROP_IN] =
         own_file_make(UNIT_DIR "/" MIRROR_SERVICE ".service.d/vstack.conf",
@@ -76,7 +82,7 @@ static void mirror_print_plan(const struct standalone *s)
         if (d->role == DISK_FOR_MIRROR && d->bytes < s->capacity_bytes)
             standalone_print_line("", "it holds %s, less than a full library",
                                   cli_size(d->bytes, size));
-    if (s->key_file[0] != '\0' || standalone_data_has(s, "encrypted"))
+    if (decrypts(s))
         standalone_print_line("", "its copies are NOT encrypted");
 }
 

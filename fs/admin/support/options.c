@@ -77,11 +77,14 @@ static const struct conf_option options[] = {
     { "--bwlimit SIZE", conf_size, AT(bwlimit), "Copy at most SIZE bytes per second.", .min = 1024,
       UINT64_C(1) << 40 },
     { "--keep TIME", conf_text, AT(keep),
-      "How long a plain disk keeps replaced and deleted files. It is remembered; at first 30d.",
+      "The least time that a plain disk keeps replaced and deleted files. From 30d, the default, "
+      "they stay for a year while there is space. It is remembered.",
       .command = "mirror" },
     { "--overdue TIME", conf_text, AT(overdue),
       "Alert after this time without a complete run, or never. It is remembered; at first 7d." },
     { "--new", conf_switch, AT(is_new), "Start another copy at a path that has had one." },
+    { "--plain", conf_switch, AT(plain),
+      "Accept that the copies of an encrypted library are not encrypted. It is needed once." },
     { "--adopt", conf_switch, AT(adopt),
       "Continue a copy that was made from another source, or before SOURCE was restored. Files "
       "that SOURCE lacks stay." },
@@ -91,8 +94,8 @@ static const struct conf_option options[] = {
     { "--damaged", conf_switch, AT(only_damaged),
       "With --restore: only repair the files that cannot be read.", .command = "mirror" },
     { "--yes", conf_switch, AT(yes),
-      "Accept a shorter --keep that deletes files, a first run to the system disk, or a restore "
-      "into another directory that has files.",
+      "Accept a shorter --keep that deletes files, a first run to the system disk, plain copies, "
+      "or a restore into another directory that has files.",
       .command = "mirror" },
     { "--yes", conf_switch, AT(yes), "Accept a DISK that is on the system disk.",
       .command = "export" },

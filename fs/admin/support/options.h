@@ -32,7 +32,7 @@ struct cli_args {
     bool full_scan, set_aside, dry_run, move, keep_metadata;
     const char *keep, *overdue;
     uint64_t bwlimit;
-    bool is_new, adopt, forget, restore, only_damaged, permissions;
+    bool is_new, adopt, forget, plain, restore, only_damaged, permissions;
     const char *since;
     const char *scrub_window, *scrub_period;
     const char *dir;

@@ -76,6 +76,39 @@ static bool is_overdue(struct vsfs *fs, const struct vs_json *record)
     return !was_switched_off(fs, record, since_s + overdue_s);
 }
 
+static uint64_t completed_s_of(const struct vs_json *record)
+{
+    uint64_t completed_s = 0;
+
+    (void)vs_json_get_u64(record, "completed_s", &completed_s);
+    return completed_s;
+}
+
+static bool has_same_text(const struct vs_json *a, const struct vs_json *b, const char *key)
+{
+    const char *x = vs_json_get_text(a, key), *y = vs_json_get_text(b, key);
+
+    return x != NULL && y != NULL && strcmp(x, y) == 0;
+}
+
+/* Disks that take turns at one path are one backup, which its newest disk stands for. Of equally
+ * new ones, that is the first. */
+static bool has_newer_disk(const struct vs_json *records, const struct vs_json *record)
+{
+    bool is_before = true;
+
+    for (const struct vs_json *r = vs_json_first(records); r != NULL; r = vs_json_next(r)) {
+        const uint64_t theirs_s = completed_s_of(r), ours_s = completed_s_of(record);
+
+        is_before &= r != record;
+        if (!has_same_text(r, record, "source") || !has_same_text(r, record, "destination"))
+            continue;
+        if (theirs_s > ours_s || (theirs_s == ours_s && is_before))
+            return true;
+    }
+    return false;
+}
+
 int mirrors_add(struct vsfs *fs, struct vs_json *report)
 {
     const int r = mirror_records_add(fs->meta, report);
@@ -83,9 +116,14 @@ int mirrors_add(struct vsfs *fs, struct vs_json *report)
 
     for (size_t n = 0; n < count; n++) {
         struct vs_json *record = vs_json_edit(report, "mirrors", n);
+        const bool is_older = has_newer_disk(vs_json_get(report, "mirrors"), record);
 
-        vs_json_set_bool(record, "overdue", is_overdue(fs, record));
+        if (is_older)
+            vs_json_set_bool(record, "has_newer_disk", true);
+        vs_json_set_bool(record, "overdue", !is_older && is_overdue(fs, record));
     }
+    if (fs->key != NULL)
+        vs_json_set_bool(report, "encrypted", true);
     return r;
 }
 

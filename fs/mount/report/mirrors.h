@@ -18,7 +18,8 @@ int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BY
 /* The same for an earlier version of the file `ino`, which the inode `content_ino` keeps. */
 int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino,
                              char ret[MIRRORS_IDENTITY_BYTES]);
-/* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue". */
+/* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue", and
+ * "has_newer_disk" if it takes turns with one. An encrypted library also sets "encrypted". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
 /* In those records, hide each "source" that the reader may not see, and set "source_hidden". Such
  * paths are also removed from "damaged_files". */

@@ -2,6 +2,7 @@
 # vstackfs mirror: what a run transfers, what it keeps, when it must not delete, and what status and safe say about it.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
+. "$(dirname "$0")/../mirror_lib.sh"
 
 usb=$WORK/usb
 # run STATUS FILTER EXPECTED [ARGUMENT...]: a run from $MNT to $dest.
@@ -90,18 +91,19 @@ only_adds() {
 old=$usb/.vstackfs-mirror/kept/$(date -d '-31 days' +%FT%H%M%SZ)-1
 mkdir "$old" && touch "$old/file"
 echo new >"$MNT/new" && echo replaced >"$MNT/a" && rm "$MNT/empty"
-echo ours >"$MNT/zz" && echo theirs >"$usb/zz"
+echo theirs >"$usb/zz"
+block_runs "$usb"
 run 1 '[.complete, (.failed | length)]' '[false,1]'
 only_adds
-rm "$MNT/zz"
 
 make_bytes "$MNT/unreadable" "$MIB"
 vs_umount
 vs_refused 'not a directory in a V-Stack mount' mirror "$MNT" "$usb"
 for node in n1 n2 n3; do mv "$DATA/nodes/$node" "$WORK"; done
 vs_mount
-run 1 '[.failed[].path | sub(".*/"; "")]' '["unreadable"]'
+run 1 '[.failed[].path | sub(".*/"; "")]' '["","unreadable"]'
 only_adds
+unblock_runs "$usb"
 vs_umount
 mv "$WORK"/n[123] "$DATA/nodes"
 vs_mount --alert-command "$WORK/command" -o alert-interval=1
@@ -123,7 +125,7 @@ only_adds
 # The replacement that an earlier run has staged is not transferred again.
 run 0 "$COUNTS + [(.foreign | length), .expired_runs]" '[1,0,2,1,0]' --keep 40d
 run 0 .expired_runs 0
-run 0 '[.expired_runs, .expired[0].reason]' '[1,"old files: 1, 0 B"]' --keep 30d --yes
+run 0 '[.expired_runs, .expired[0].reason]' '[1,"old files: 1, 0 B"]' --keep 29d --yes
 absent "$old"
 equal "the foreign file" "$(cat "$usb/zz")" theirs
 rm "$usb/zz"
@@ -211,7 +213,8 @@ run 0 "$COUNTS" '[0,1,1]'
 is_equal
 vs trash ls --mount "$other" | finds new
 vs mirror --forget "$MNT" "$other"
-vs_refused 'use --adopt' mirror "$MNT" "$other"
+run 0 "$COUNTS" '[0,0,0]'
+vs mirror --forget "$MNT" "$other"
 MNT=$other DATA=$CASE_DIR/other-data vs_umount
 
 # ---- status --------------------------------------------------------------------------------------

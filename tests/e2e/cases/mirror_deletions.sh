@@ -93,6 +93,7 @@ mv "$(find "$usb/.vstackfs-mirror/kept" -name d -printf '%h\n' | sort | tail -n 
     "$usb/.vstackfs-mirror/kept/$(date -u -d '-2 days' +%FT%H%M%SZ)-1"
 refute answer n mirror --keep 1d "$MNT" "$usb"
 finds 'deletes old files for good: 1, 2 B' <"$WORK/screen"
+finds $'^  d\r$' <"$WORK/screen"
 mirror 0 .expired_runs 0 --keep 12m "$MNT" "$usb"
 finds 'less than a day' <"$WORK/warnings"
 mirror 0 .expired_runs 0 --keep 1d "$MNT" "$usb"

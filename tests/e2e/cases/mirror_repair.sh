@@ -117,7 +117,8 @@ make_bytes "$scratch/first" $((5 * MIB))
 mirror 0 .complete true "$scratch" "$small"
 rm "$scratch/first" && make_bytes "$scratch/second" $((5 * MIB))
 mirror 1 .removed 1 "$scratch" "$small"
-finds 'keeps 5.0 MiB.*--keep 1s.*--keep 30d' <"$WORK/warnings"
+finds 'keeps 5.0 MiB.*last copies' <"$WORK/warnings"
+refute grep -e --keep "$WORK/warnings"
 reported vs status "$scratch" | finds "disk is full"
 mirror 0 '[.copied, .expired_runs, .failed]' '[1,1,[]]' --keep 1s --yes "$scratch" "$small"
 MNT=$scratch status_is .state ok

@@ -28,12 +28,13 @@ for dest in "$usb" "$offsite"; do mirror 0 .complete true --keep 365d "$home" "$
 
 rm "$home/archive/note"
 echo theirs | tee "$usb/taxes" >"$offsite/taxes"
-echo ours >"$home/taxes"
+for dest in "$usb" "$offsite"; do block_runs "$dest"; done
 mv "$home/DCIM" "$home/Rome" && mkdir "$home/DCIM" && echo second >"$home/DCIM/clip"
 for dest in "$usb" "$offsite"; do mirror 1 .copied 1 "$home" "$dest"; done
 rm "$home/DCIM/clip" && echo third >"$home/DCIM/clip"
 echo new >"$home/edited"
 for dest in "$usb" "$offsite"; do mirror 1 .copied 2 "$home" "$dest"; done
+for dest in "$usb" "$offsite"; do unblock_runs "$dest"; done
 everything='DCIM/clip (2)=first DCIM/clip (3)=second DCIM/clip=third Rome/clip=first archive/note=held edited (2).link=old'
 everything+=' edited (2)=old edited.link=new edited=new'
 is_restored() {
@@ -42,7 +43,7 @@ is_restored() {
     equal "links of a staged file" "$(stat -c %h "$home/edited")" 2
     same_tree "the restored library" "$home/show" "$WORK/tree"
     top_of "$home" | diff "$WORK/top" -
-    top_of "$1" | diff "$WORK/top" -
+    top_of "$1/.vstackfs-mirror/top" | diff "$WORK/top" -
 }
 cp -a "$usb" "$WORK/usb2"
 cp -a "$usb" "$WORK/usb3"
@@ -122,12 +123,12 @@ for path in sys.argv[2:]:
 assert hits
 END
 MNT=$offsite DATA=$offsite.data vs_mount
-echo ours >"$home/taxes" && echo theirs >"$offsite/taxes"
+block_runs "$offsite"
 mirror 1 '[.copied, (.damaged | length)]' '[1,1]' --verify "$home" "$offsite"
 reported vs status "$home" | finds -F "ago, to $offsite; damaged"
 equal "safe" "$(refute vs safe --json "$home/video" | jq -c '[.mirrors[].in_copy] | unique')" '["no"]'
 equal "the damaged copies" "$(MNT=$home vs_status '.problems[] | select(.cause == "mirror_damaged") | .files | tojson')" '["video"]'
-rm "$home/taxes"
+unblock_runs "$offsite"
 MNT=$home cured_at_once mirror_damaged mirror
 cmp "$home/video" "$offsite/video"
 MNT=$home await "$PATIENCE_S" status_is .state ok

@@ -196,11 +196,7 @@ nas vstackfs web-user list | finds 'upload *ben'
 nas systemctl show -P TimersCalendar vstack-mirror@trip.timer | finds '2099.*04:30'
 nas systemctl is-enabled vstack-mirror@trip.timer
 nas grep -x DEST=/srv/disk3 /etc/vstack/mirror-trip.conf
-says 'mirror: .* --adopt' # The library was told to forget this mirror.
-refute nas systemctl is-enabled vstack-mirror@main.timer
-exits 1 nas vstackfs mirror --adopt /mnt/videos /mnt/mirror # No run is complete during the deletion hold.
-reported nas_setup
-nas systemctl is-enabled vstack-mirror@main.timer
+nas systemctl is-enabled vstack-mirror@main.timer # The library was told to forget this mirror, and continues it.
 nas_smb videos3 'put /case/video Trip/second; get Trip/video /case/back'
 same "$WORK/video" "$WORK/back"
 nas cmp /case/video /mnt/mirror/Trip/video

@@ -92,7 +92,7 @@ trash restore "$MNT/DCIM" >/dev/null
 
 new_library "$offsite"
 old_files "$MNT"/archive/{a,b} "$MNT/other/c"
-for dest in "$usb" "$offsite"; do mirror 0 .complete true --overdue never "$MNT" "$dest"; done
+for dest in "$usb" "$offsite"; do mirror 0 .complete true --keep 29d --overdue never "$MNT" "$dest"; done
 echo second >"$MNT/archive/a" && touch -d '1 month ago' "$MNT/archive/a"
 trash release >/dev/null
 mirror 0 .removed 1 "$MNT" "$usb"

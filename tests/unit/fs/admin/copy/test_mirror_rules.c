@@ -70,10 +70,25 @@ static void a_restore_only_takes_access_away(void **state)
                      0500);
 }
 
+static void old_files_use_spare_space_unless_a_short_time_was_chosen(void **state)
+{
+    (void)state;
+    assert_int_equal(mirror_longest_keep_s(MIRROR_KEEP_S_DEFAULT), MIRROR_KEEP_S_SPARE);
+    assert_int_equal(mirror_longest_keep_s(MIRROR_KEEP_S_DEFAULT - 1), MIRROR_KEEP_S_DEFAULT - 1);
+    assert_int_equal(mirror_longest_keep_s(MIRROR_KEEP_S_SPARE + 1), MIRROR_KEEP_S_SPARE + 1);
+
+    assert_int_equal(mirror_shortage_bytes(1000, 100, 0), 0);
+    assert_int_equal(mirror_shortage_bytes(1000, 70, 0), 30);
+    assert_int_equal(mirror_shortage_bytes(1000, 300, 500), 300);
+    assert_int_equal(mirror_shortage_bytes(0, 0, 0), 0);
+    assert_int_equal(mirror_shortage_bytes(0, UINT64_MAX, 500), 500);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_copy_has_one_turn_however_often_the_mirror_runs),
+        cmocka_unit_test(old_files_use_spare_space_unless_a_short_time_was_chosen),
         cmocka_unit_test(a_restore_only_takes_access_away),
         cmocka_unit_test(only_a_listed_copy_is_the_mirrors_own),
         cmocka_unit_test(without_a_list_the_source_must_explain_a_copy),
