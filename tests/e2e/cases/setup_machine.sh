@@ -179,7 +179,7 @@ says 'user dora is created'
 says "'preexec' of .shows. is not restored"
 says '.etc. is not restored'
 refute nas grep -r barley /etc/vstack
-exits 1 unlock 'open sesame'
+unlock 'open sesame'
 says 'option --alert-command is not restored'
 equal owners "$(nas stat -c %U:%G /mnt/videos{,/Trip/video,/Shows/of-ben,/Shows/of-carl} | xargs)" 'root:media anna:media ben:ben carl:carl'
 refute nas setpriv --reuid eve --regid eve --init-groups touch /mnt/videos/Trip/video
