@@ -45,10 +45,8 @@ static bool is_source_hidden(const struct vs_json *mirror)
     return vs_json_get(mirror, "source_hidden") != NULL;
 }
 
-static void add_source(const struct verdict_facts *f, struct problem_list *p,
-                       const struct vs_json *mirror)
+static void add_source(const struct verdict_facts *f, struct problem_list *p, const char *folder)
 {
-    const char *folder = text_of(mirror, "source");
     char source[2 * VERDICT_PATH_BYTES];
 
     snprintf(source, sizeof(source), "%s%s%s", f->mountpoint, folder[0] != '\0' ? "/" : "", folder);
@@ -59,7 +57,12 @@ static void add_source(const struct verdict_facts *f, struct problem_list *p,
 static void add_operands(const struct verdict_facts *f, struct problem_list *p,
                          const struct vs_json *mirror)
 {
-    add_source(f, p, mirror);
+    const struct vs_json *folder = vs_json_first(vs_json_get(mirror, "folders"));
+
+    if (folder == NULL)
+        add_source(f, p, text_of(mirror, "source"));
+    for (; vs_json_text(folder) != NULL; folder = vs_json_next(folder))
+        add_source(f, p, vs_json_text(folder));
     problem_add_command(p, " %s", text_of(mirror, "destination"));
 }
 
@@ -175,7 +178,7 @@ bool verdict_remedy_restore(const struct verdict_facts *f, struct problem_list *
     problem_add_remedy(p, "To repair the files that the mirror has, run:");
     problem_add_command(p, "vstackfs mirror --restore --damaged %s",
                         text_of(mirror, "destination"));
-    add_source(f, p, mirror);
+    add_source(f, p, text_of(mirror, "source"));
     return true;
 }
 
@@ -184,16 +187,20 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
     const struct vs_json *newest = best_mirror(f);
     const uint64_t newest_s = completed_s_of(newest);
     char span[TIME_SPAN_BYTES];
-    const char *folder;
+    const char *folder, *what;
     uint64_t age_s;
 
     if (newest == NULL)
         return;
     folder = text_of(newest, "source");
+    what = folder[0] != '\0' ? "the folder " : "the library";
+    if (vs_json_count(vs_json_get(newest, "folders")) +
+            vs_json_count(vs_json_get(newest, "left_out")) >
+        0)
+        what = folder[0] != '\0' ? "a part of the folder " : "a part of the library";
     age_s = (uint64_t)f->now_s > newest_s ? (uint64_t)f->now_s - newest_s : 0;
     problem_add_consequence(p, "The mirror in %s has %s%s as of %s ago, as ordinary files%s",
-                            text_of(newest, "destination"),
-                            folder[0] != '\0' ? "the folder " : "the library", folder,
+                            text_of(newest, "destination"), what, folder,
                             time_span_text(age_s, span),
                             is_damaged(newest) ? ", but some of its copies are damaged" : "");
     if (f->lost_files > 0)

@@ -93,12 +93,14 @@ const struct cli_command cli_commands[] = {
       "bypasses the trash unless it has the policy hold. The exit status is 0 only if nothing is "
       "left. After an interruption, the same command continues.",
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
-    { "mirror", "[SOURCE] DEST", cli_mirror,
+    { "mirror", "[SOURCE]... DEST", cli_mirror,
       "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --damaged --dry-run "
       "--plain --progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
-      "and changed files. DEST must be empty at first. Only the user who runs it can enter DEST. "
+      "and changed files. Several sources keep their paths from the top of the library. Folders "
+      "with the setting mirror=no are left out. DEST must be empty at first. Only the user who "
+      "runs it can enter DEST. "
       "A copy stays while its file fails, or an alarm concerns it. "
       "A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "

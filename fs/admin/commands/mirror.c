@@ -13,6 +13,8 @@
 
 struct command {
     struct mirror mirror;
+    struct mirror_sources sources;
+    const char *destination;               /* the last operand */
     struct vs_json *events[MIRROR_EVENTS]; /* with --json */
     struct vs_json *restore;               /* with --json and --restore */
 };
@@ -129,8 +131,9 @@ static int end_command(struct command *c, const struct cli_args *a, int code)
 }
 
 /* A hold has its own place in the status, and an interrupted run continues next time. */
-static void record_outcome(const struct mirror *m, const struct cli_args *a, bool has_run, int code)
+static void record_outcome(const struct command *c, bool has_run, int code)
 {
+    const struct mirror *m = &c->mirror;
     const bool only_waits = m->events[MIRROR_FAILED] == 0 && (m->hold != NULL || m->frozen > 0);
     const char *failure = NULL;
 
@@ -142,7 +145,7 @@ static void record_outcome(const struct mirror *m, const struct cli_args *a, boo
         failure = "full";
     else if (code != 0 && !only_waits)
         failure = "failed";
-    mirror_record_failure(a->rest[0], a->rest[1], failure);
+    mirror_record_failure(c->sources.top, c->destination, failure);
 }
 
 /* Begin another pass with the totals so far. `options` is the mirror before the first one. */
@@ -152,7 +155,7 @@ static void reset_for_next_pass(struct command *c, const struct mirror *options)
                                                   MIRROR_INEXACT };
     struct mirror *m = &c->mirror, next = *options;
 
-    next.adopts = false;
+    next.adopts = next.is_first_pass = false;
     next.copied = m->copied;
     next.written_bytes = m->written_bytes;
     next.renamed = m->renamed;
@@ -180,7 +183,7 @@ static int update(struct command *c, const struct cli_args *a)
     for (unsigned pass = 1;; pass++) {
         const uint64_t freed_before = m->removed + m->expired;
 
-        has_run = mirror_open(m, a->rest[0], a->rest[1]) == 0;
+        has_run = mirror_open(m, c->destination) == 0;
         code = has_run ? mirror_run(m) : 1;
         if (m->no_space == 0 || m->removed + m->expired == freed_before || pass == PASSES_MAX)
             break;
@@ -190,8 +193,21 @@ static int update(struct command *c, const struct cli_args *a)
         print_text(m, code == 0);
     if (m->no_space > 0)
         mirror_advise_on_space(m);
-    record_outcome(m, a, has_run, code);
+    record_outcome(c, has_run, code);
     return end_command(c, a, code);
+}
+
+static int update_folders(struct command *c, const struct cli_args *a)
+{
+    int code = mirror_sources_open(a->rest, (unsigned)a->rest_count - 1, c->destination, false,
+                                   &c->sources);
+
+    if (code == 0)
+        code = update(c, a);
+    else
+        record_outcome(c, false, code);
+    mirror_sources_close(&c->sources);
+    return code;
 }
 
 static int verify_alone(struct command *c, const struct cli_args *a)
@@ -240,6 +256,8 @@ static const char *usage_error(const struct cli_args *a)
         return "--forget does not go with --dry-run or --restore; nothing was changed";
     if (a->only_damaged && !a->restore)
         return "--damaged needs --restore; nothing was changed";
+    if (a->rest_count > 2 && a->restore)
+        return "--restore takes one mirror and one directory of a library; nothing was changed";
     if (a->rest_count == 1 && (!a->verify || a->restore || a->forget))
         return "missing DEST; usage: vstackfs mirror SOURCE DEST";
     return NULL;
@@ -253,11 +271,14 @@ int cli_mirror(struct cli_args *a)
                                      .is_dry_run = a->dry_run,
                                      .is_confirmed = a->yes,
                                      .may_decrypt = a->plain,
+                                     .is_first_pass = true,
+                                     .sources = &c.sources,
                                      .bytes_per_s = a->bwlimit,
                                      .report = on_event,
                                      .source.is_stopped = &is_stopped } };
     struct mirror *m = &c.mirror;
 
+    c.destination = a->rest[a->rest_count - 1];
     if (a->overdue != NULL && strcmp(a->overdue, "never") == 0)
         m->overdue_s = MIRROR_NEVER;
     else if (!parse_time(a->overdue, &m->overdue_s))
@@ -270,8 +291,8 @@ int cli_mirror(struct cli_args *a)
         return 2;
     }
     if (a->forget)
-        return mirror_forget(a->rest[0], a->rest[1]);
+        return mirror_forget(a->rest[0], c.destination);
     if (a->rest_count == 1)
         return verify_alone(&c, a);
-    return a->restore ? restore(&c, a) : update(&c, a);
+    return a->restore ? restore(&c, a) : update_folders(&c, a);
 }

@@ -51,6 +51,7 @@ struct copy_entry {
     struct timespec mtime;
     mode_t mode;
     uint8_t source, state;
+    bool is_left_out;   /* of a directory: a mirror does not have its content */
     int8_t destination; /* the one that already has one of its names, or -1 */
     uint64_t made_on;   /* of a directory: the destinations where it is ready, as bits */
     const char *name;   /* the end of `path` */
@@ -79,6 +80,8 @@ struct copy {
     bool is_forced;         /* Go on when deleting frees no space. */
     bool must_survive_disk; /* see copy_library_check_redundancy() */
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
+    /* Whether the scan takes `name` in `dir`, which is open as `fd`. NULL: it takes all. */
+    bool (*selects)(struct copy *c, struct copy_entry *dir, int fd, const char *name);
     void (*tick)(struct copy *c); /* several times a second */
     atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */
 

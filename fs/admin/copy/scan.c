@@ -319,9 +319,11 @@ static int scan_directory(struct copy *c, struct copy_entry *dir)
     if (count < 0)
         entry_fail(c, dir, COPY_LEFT, strerror(fd < 0 ? -fd : errno));
     for (int i = 0; i < count; i++) {
-        if (code == 0 && !is_ignored(c, dir, fd, names[i]->d_name))
-            code = scan_displacing(c, dir, names[i]->d_name) ||
-                   scan_name(c, dir, fd, names[i]->d_name);
+        const char *name = names[i]->d_name;
+        const bool is_selected = c->selects == NULL || c->selects(c, dir, fd, name);
+
+        if (code == 0 && is_selected && !is_ignored(c, dir, fd, name))
+            code = scan_displacing(c, dir, name) || scan_name(c, dir, fd, name);
         free(names[i]);
     }
     return code;

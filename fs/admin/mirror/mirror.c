@@ -343,6 +343,7 @@ int mirror_run(struct mirror *m)
 {
     if (!mirror_claim_names(m))
         return cli_fail("too many files for one run; mirror one directory at a time");
+    mirror_settle_left_out(m);
     save_paths(m, false);
     save_settings(m);
     add_all(m);
@@ -372,5 +373,8 @@ int mirror_run(struct mirror *m)
         save_paths(m, true);
     if (mirror_record_damage(m, count_damaged(m)) != 0)
         return 1;
-    return is_complete(m) ? mirror_complete(m) : 1;
+    if (!is_complete(m) || mirror_complete(m) != 0)
+        return 1;
+    mirror_survey(m->source.library.mount);
+    return 0;
 }

@@ -15,6 +15,8 @@
 #include "fs/admin/copy/mirror_freeze.h"
 #include "fs/admin/copy/mirror_paths.h"
 #include "fs/admin/copy/mirror_rules.h"
+#include "fs/admin/mirror/mirror_folders.h"
+#include "fs/admin/mirror/mirror_record.h"
 
 #define MIRROR_NEVER             INT64_MAX
 #define MIRROR_OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
@@ -65,6 +67,10 @@ struct mirror {
     bool is_confirmed;       /* Ask no questions. */
     bool may_decrypt;        /* The copies of an encrypted library may be plain. */
     bool is_keep_in_minutes; /* The user may have meant months. */
+    bool is_first_pass;
+    const struct mirror_sources *sources;
+    const char
+        *bucket; /* what the user calls a destination that was mounted for this run, or NULL */
     uint64_t bytes_per_s;
     int64_t keep_s, overdue_s; /* 0: as in the last run */
     void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
@@ -72,6 +78,7 @@ struct mirror {
     struct copy_root named; /* SOURCE as the user gave it, which is identified and recorded */
     struct copy source;     /* Its source is the directory that is read. */
     struct copy target; /* Its source is the destination; its library is that of the destination. */
+    const struct copy_entry *examined; /* the last directory that mirror_selects() has seen */
     struct mirror_mark mark;
     struct mirror_settings settings;
     struct mirror_paths paths; /* as of the start */
@@ -94,7 +101,7 @@ struct mirror {
 };
 
 /* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
-int mirror_open(struct mirror *m, const char *source, const char *destination);
+int mirror_open(struct mirror *m, const char *destination);
 int mirror_run(struct mirror *m);
 void mirror_close(struct mirror *m);
 /* In place of mirror_open() and mirror_run(): check the mirror at `path` without its library. */
@@ -107,39 +114,12 @@ void mirror_advise_on_space(struct mirror *m);
 /* The library keeps only the number of its runs, so that the disk can return. */
 int mirror_forget(const char *source, const char *destination);
 
-/* ---- between the parts: mirror_record.c ---- */
-
-/* Whether `copy` has the type, size and modification time of `source`. */
-bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
-/* Return an object with the array "mirrors" of a library, if it has any. NULL: it is unreadable. */
-struct vs_json *mirror_records(const char *mount);
-/* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
-const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
-                                         const char *text);
-/* Return the number of runs of a mirror at the time when it was forgotten, or 0. */
-uint64_t mirror_forgotten_runs(const char *mount, const char *id);
-/* Make a record with the history of `old`, which may be NULL. */
-struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
-                                  const char *identity, const char *destination);
-/* Returns the exit code. */
-int mirror_record_save(const char *mount, const char *id, const struct vs_json *record);
-/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
- * exit code. */
-int mirror_record_begin(struct mirror *m, const struct vs_json *old);
-/* Save the number of copies that are known to be damaged, and the first of their paths. */
-int mirror_record_damage(struct mirror *m, uint64_t count);
-/* Save that the run has read its share of the copies. */
-int mirror_record_share(struct mirror *m);
-/* Save that the run was complete. */
-int mirror_complete(struct mirror *m);
-/* After a restore, let the library's next run take the mirror over. `keep_s` and `overdue_s` are as
- * in struct mirror, for that run. */
-int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s);
-
-/* ---- mirror_open.c ---- */
+/* ---- between the parts: mirror_open.c ---- */
 
 /* Return the path of the source from the root of its library. */
 const char *mirror_folder(const struct mirror *m);
+/* Return the name of the destination in the status. */
+const char *mirror_destination(const struct mirror *m);
 /* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
 

@@ -20,6 +20,11 @@ const char *mirror_folder(const struct mirror *m)
     return below + (*below == '/');
 }
 
+const char *mirror_destination(const struct mirror *m)
+{
+    return m->bucket != NULL ? m->bucket : m->target.sources->path;
+}
+
 void mirror_check_hold(struct mirror *m)
 {
     CLI_AUTO_JSON struct vs_json *status = cli_read_status(m->source.library.mount);
@@ -313,14 +318,16 @@ static int open_target(struct mirror *m, const char *identity)
     return 0;
 }
 
-int mirror_open(struct mirror *m, const char *source, const char *destination)
+int mirror_open(struct mirror *m, const char *destination)
 {
+    const char *source = m->sources->top;
     char identity[MIRRORS_IDENTITY_BYTES];
     int r;
 
     m->named.fd = m->state = m->stage = -1;
     m->source.is_mirror = true;
     m->source.report = on_source_event;
+    m->source.selects = mirror_selects;
     m->target = (struct copy){ .is_mirror = true,
                                .report = on_target_event,
                                .is_stopped = m->source.is_stopped,

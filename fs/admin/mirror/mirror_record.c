@@ -1,5 +1,5 @@
-/* mirror_record: the record that a library has of each mirror, for its status, and the identity of
- * its files. */
+/* mirror_record: see the header. */
+#include "fs/admin/mirror/mirror_record.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/os/device.h"
@@ -132,7 +132,11 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                         "verified_s",
                                         "scrubbed_day",
                                         "inexact",
+                                        "no_backup_bytes",
+                                        "no_backup_unknown",
                                         "damaged" };
+    static const char *const kept_lists[] = { "damaged_files", "folders", "left_out",
+                                              "no_backup_in" };
     struct vs_json *j = vs_json_object();
 
     vs_json_set_text(j, "source", folder);
@@ -142,9 +146,21 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
     vs_json_set_u64(j, "created_s", now_s());
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
         copy_number(old, kept[i], j);
-    copy_texts(old, "damaged_files", j);
+    for (size_t i = 0; i < sizeof(kept_lists) / sizeof(kept_lists[0]); i++)
+        copy_texts(old, kept_lists[i], j);
     if (vs_json_get_text(old, "disk") != NULL)
         vs_json_set_text(j, "disk", vs_json_get_text(old, "disk"));
+    return j;
+}
+
+struct vs_json *mirror_record_copy(const struct vs_json *old)
+{
+    struct vs_json *j =
+        mirror_record_new(old, cli_text(old, "source"), cli_text(old, "source_identity"),
+                          cli_text(old, "destination"));
+
+    copy_number(old, "next_keep_s", j);
+    copy_number(old, "next_overdue_s", j);
     return j;
 }
 
@@ -167,9 +183,10 @@ static void name_disk(const struct mirror *m, struct vs_json *record)
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
 {
     struct vs_json *j =
-        mirror_record_new(old, mirror_folder(m), m->mark.source, m->target.sources->path);
+        mirror_record_new(old, mirror_folder(m), m->mark.source, mirror_destination(m));
 
     m->record = j;
+    mirror_record_folders(m, old);
     if (m->target.library.status == NULL)
         name_disk(m, j);
     m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
@@ -198,10 +215,7 @@ static void set_failure(const char *mount, const struct vs_json *old, const char
 
     if (failure == NULL && vs_json_get(old, "failure") == NULL)
         return;
-    j = mirror_record_new(old, cli_text(old, "source"), cli_text(old, "source_identity"),
-                          cli_text(old, "destination"));
-    copy_number(old, "next_keep_s", j);
-    copy_number(old, "next_overdue_s", j);
+    j = mirror_record_copy(old);
     if (failure != NULL)
         vs_json_set_text(j, "failure", failure);
     (void)mirror_record_save(mount, cli_text(old, "id"), j);
@@ -225,9 +239,13 @@ void mirror_record_failure(const char *source, const char *destination, const ch
     run = mirror_record_new(NULL, below + (*below == '/'), "", to != NULL ? to : destination);
     records = mirror_records(mount);
     for (const struct vs_json *r = vs_json_first(vs_json_get(records, "mirrors")); r != NULL;
-         r = vs_json_next(r))
-        if (has_same_member(r, run, "source") && has_same_member(r, run, "destination"))
+         r = vs_json_next(r)) {
+        const bool has_folders = vs_json_get(r, "folders") != NULL;
+
+        if ((has_folders || has_same_member(r, run, "source")) &&
+            has_same_member(r, run, "destination"))
             set_failure(mount, r, failure);
+    }
 }
 
 /* Return the first paths in the library, as far as the record has space. */
@@ -287,6 +305,9 @@ int mirror_complete(struct mirror *m)
 {
     if (m->target.library.status != NULL && await_metadata_copy(m) != 0)
         return 1;
+    mirror_record_left_out(m);
+    vs_json_set_u64(m->record, "no_backup_bytes", 0); /* until mirror_survey() */
+    vs_json_set_u64(m->record, "no_backup_unknown", 0);
     vs_json_set_u64(m->record, "completed_s", now_s());
     vs_json_set_u64(m->record, "state_of_ms", m->began_ms);
     vs_json_set_u64(m->record, "completed_running_s", (uint64_t)m->settings.library_running_s);
@@ -311,7 +332,10 @@ int mirror_forget(const char *source, const char *destination)
     if (record == NULL)
         return cli_fail("%s: no such mirror; vstackfs status lists them", destination);
     vs_json_set_u64(remainder, "forgotten_runs", cli_number(record, "runs"));
-    return mirror_record_save(mount, cli_text(record, "id"), remainder);
+    if (mirror_record_save(mount, cli_text(record, "id"), remainder) != 0)
+        return 1;
+    mirror_survey(mount);
+    return 0;
 }
 
 int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s)

@@ -95,6 +95,7 @@ static const struct conf_option options[] = {
       "With --restore: only repair the files that cannot be read.", .command = "mirror" },
     { "--yes", conf_switch, AT(yes),
       "Accept a shorter --keep that deletes files, a first run to the system disk, plain copies, "
+      "the expiry of copies that are now left out, "
       "or a restore into another directory that has files.",
       .command = "mirror" },
     { "--yes", conf_switch, AT(yes), "Accept a DISK that is on the system disk.",

@@ -205,6 +205,26 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
     add_fact(l, "mirror", &r);
 }
 
+/* The newest complete run has measured it. */
+static void add_no_backup(struct lines *l, const struct vs_json *mirrors)
+{
+    const struct vs_json *newest = NULL;
+    const char *separator = ", most in ";
+    struct row r = { "" };
+
+    for (const struct vs_json *m = vs_json_first(mirrors); m != NULL; m = vs_json_next(m))
+        if (number(m, "state_of_ms") > number(newest, "state_of_ms"))
+            newest = m;
+    if (number(newest, "no_backup_bytes") == 0)
+        return;
+    append(&r, "%s", number(newest, "no_backup_unknown") > 0 ? "at least " : "");
+    append_size(&r, number(newest, "no_backup_bytes"));
+    for (const struct vs_json *place = vs_json_first(vs_json_get(newest, "no_backup_in"));
+         vs_json_text(place) != NULL; place = vs_json_next(place), separator = ", ")
+        append(&r, "%s%s", separator, vs_json_text(place)[0] != '\0' ? vs_json_text(place) : ".");
+    add_fact(l, "no backup", &r);
+}
+
 /* All data has been verified as recently as the disk whose scrub is the oldest. */
 static bool is_damage_repaired(const struct vs_json *status)
 {
@@ -270,6 +290,7 @@ void status_view_facts(struct lines *l, const struct vs_json *status, int64_t no
         lines_add(l, "  %-9s none", "mirror");
     for (; mirror != NULL; mirror = vs_json_next(mirror))
         add_mirror(l, mirror, now_s);
+    add_no_backup(l, vs_json_get(status, "mirrors"));
     if (has(status, "mountpoint"))
         add_scrub(l, status, now_s);
     add_cache(l, vs_json_get(status, "disk_cache"));

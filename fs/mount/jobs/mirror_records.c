@@ -63,13 +63,58 @@ static bool is_below(const char *path, const char *folder)
     return len == 0 || (strncmp(path, folder, len) == 0 && path[len] == '/');
 }
 
+static enum mirror_coverage coverage_by_folder(const char *folder, const char *path)
+{
+    if (folder == NULL)
+        return MIRROR_HAS_NOTHING;
+    if (is_below(path, folder) || strcmp(path, folder) == 0)
+        return MIRROR_HAS_ALL;
+    return is_below(folder, path) ? MIRROR_HAS_PART : MIRROR_HAS_NOTHING;
+}
+
+static enum mirror_coverage coverage_by_list(const struct vs_json *folders, const char *path)
+{
+    enum mirror_coverage best = MIRROR_HAS_NOTHING;
+
+    for (const struct vs_json *f = vs_json_first(folders); f != NULL; f = vs_json_next(f)) {
+        const enum mirror_coverage own = coverage_by_folder(vs_json_text(f), path);
+
+        best = own > best ? own : best;
+    }
+    return best;
+}
+
+enum mirror_coverage mirror_record_coverage(const struct vs_json *record, const char *path)
+{
+    const struct vs_json *folders = vs_json_get(record, "folders");
+    const enum mirror_coverage left_out = coverage_by_list(vs_json_get(record, "left_out"), path);
+    const enum mirror_coverage chosen =
+        vs_json_count(folders) > 0 ? coverage_by_list(folders, path)
+                                   : coverage_by_folder(vs_json_get_text(record, "source"), path);
+
+    if (left_out == MIRROR_HAS_ALL)
+        return MIRROR_HAS_NOTHING;
+    return left_out == MIRROR_HAS_PART && chosen == MIRROR_HAS_ALL ? MIRROR_HAS_PART : chosen;
+}
+
+bool mirror_records_have_same_folders(const struct vs_json *a, const struct vs_json *b)
+{
+    const struct vs_json *x = vs_json_first(vs_json_get(a, "folders"));
+    const struct vs_json *y = vs_json_first(vs_json_get(b, "folders"));
+
+    for (; vs_json_text(x) != NULL && vs_json_text(y) != NULL;
+         x = vs_json_next(x), y = vs_json_next(y))
+        if (strcmp(vs_json_text(x), vs_json_text(y)) != 0)
+            return false;
+    return x == NULL && y == NULL;
+}
+
 bool mirror_record_covers(const struct vs_json *record, const char *path,
                           const struct ns_attr *file)
 {
-    const char *folder = vs_json_get_text(record, "source");
     uint64_t began_ms, completed_s = 0;
 
-    if (folder == NULL || !is_below(path, folder) || is_below(path, "inbox"))
+    if (mirror_record_coverage(record, path) != MIRROR_HAS_ALL || is_below(path, "inbox"))
         return false;
     (void)vs_json_get_u64(record, "completed_s", &completed_s);
     if (vs_json_get_u64(record, "state_of_ms", &began_ms) < 0) /* before version 1.2 */

@@ -16,7 +16,13 @@ struct ns_attr;
 
 /* If there are records, set the array "mirrors" of `report`. */
 int mirror_records_add(struct meta_client *meta, struct vs_json *report);
-/* Whether the file at `path` is in the mirror's folder, and unchanged since its last complete run
+
+enum mirror_coverage { MIRROR_HAS_NOTHING, MIRROR_HAS_PART, MIRROR_HAS_ALL };
+
+/* Say how much of a file or directory is in the mirror's folders, and not left out. */
+enum mirror_coverage mirror_record_coverage(const struct vs_json *record, const char *path);
+bool mirror_records_have_same_folders(const struct vs_json *a, const struct vs_json *b);
+/* Whether the file at `path` is in the mirror's folders, and unchanged since its last complete run
  * began. */
 bool mirror_record_covers(const struct vs_json *record, const char *path,
                           const struct ns_attr *file);

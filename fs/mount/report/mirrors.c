@@ -101,7 +101,8 @@ static bool has_newer_disk(const struct vs_json *records, const struct vs_json *
         const uint64_t theirs_s = completed_s_of(r), ours_s = completed_s_of(record);
 
         is_before &= r != record;
-        if (!has_same_text(r, record, "source") || !has_same_text(r, record, "destination"))
+        if (!has_same_text(r, record, "source") || !has_same_text(r, record, "destination") ||
+            !mirror_records_have_same_folders(r, record))
             continue;
         if (theirs_s > ours_s || (theirs_s == ours_s && is_before))
             return true;
@@ -134,13 +135,24 @@ static bool is_damaged_file_shown(struct name_filter *filter, const struct vs_js
     return filter->reader->kind == READER_ADMIN || name_filter_finds(filter, vs_json_text(path));
 }
 
+static bool is_folder_shown(struct name_filter *filter, const struct vs_json *path)
+{
+    return vs_json_text(path) != NULL && name_filter_allows(filter, vs_json_text(path));
+}
+
 /* The record stays, because its mirror needs it also after the folder was renamed. */
 static void hide_source(struct name_filter *filter, struct vs_json *record)
 {
     const char *source = vs_json_get_text(record, "source");
+    const size_t folder_count = vs_json_count(vs_json_get(record, "folders"));
+    bool has_all_folders;
 
     name_filter_apply(filter, record, "damaged_files", is_damaged_file_shown);
-    if (source == NULL || name_filter_allows(filter, source))
+    name_filter_apply(filter, record, "folders", is_folder_shown);
+    name_filter_apply(filter, record, "left_out", is_folder_shown);
+    name_filter_apply(filter, record, "no_backup_in", is_folder_shown);
+    has_all_folders = vs_json_count(vs_json_get(record, "folders")) == folder_count;
+    if (source == NULL || (has_all_folders && name_filter_allows(filter, source)))
         return;
     vs_json_set_text(record, "source", READER_HIDDEN_PATH);
     vs_json_set_bool(record, "source_hidden", true);

@@ -22,7 +22,7 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
  * "has_newer_disk" if it takes turns with one. An encrypted library also sets "encrypted". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
 /* In those records, hide each "source" that the reader may not see, and set "source_hidden". Such
- * paths are also removed from "damaged_files". */
+ * paths are also removed from their lists of paths. */
 void mirrors_hide_sources(struct name_filter *filter, struct vs_json *report);
 
 /* Say whether this attribute is the record of a mirror, or the list of all records. */
