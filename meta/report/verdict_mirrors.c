@@ -21,6 +21,11 @@ static bool has_newer_disk(const struct vs_json *mirror)
     return vs_json_get(mirror, "has_newer_disk") != NULL;
 }
 
+static bool is_in_bucket(const struct vs_json *mirror)
+{
+    return strncmp(text_of(mirror, "destination"), "s3://", strlen("s3://")) == 0;
+}
+
 static bool is_full(const struct vs_json *mirror)
 {
     return strcmp(text_of(mirror, "failure"), "full") == 0;
@@ -83,7 +88,9 @@ static void add_run_remedy(const struct verdict_facts *f, struct problem_list *p
         verdict_remedy_ask_as_root(f, p);
         return;
     }
-    if (has_newer_disk(mirror))
+    if (is_in_bucket(mirror))
+        problem_add_remedy(p, "Check the connection, and the space in the bucket. Then run:");
+    else if (has_newer_disk(mirror))
         problem_add_remedy(p, "Mount this disk at %s, and run:", destination);
     else if (is_full(mirror))
         problem_add_remedy(p,
@@ -135,7 +142,7 @@ static void report_failure(const struct verdict_facts *f, struct problem_list *p
     if (!is_full(mirror))
         problem_add_consequence(p, "Another run names the cause and its remedy");
     add_run_remedy(f, p, mirror);
-    if (is_full(mirror) && !is_source_hidden(mirror)) {
+    if (is_full(mirror) && !is_source_hidden(mirror) && !is_in_bucket(mirror)) {
         problem_add_remedy(p, "Or mount a larger, empty disk in its place, and run:");
         problem_add_command(p, "vstackfs mirror --new");
         add_operands(f, p, mirror);
@@ -199,10 +206,10 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
         0)
         what = folder[0] != '\0' ? "a part of the folder " : "a part of the library";
     age_s = (uint64_t)f->now_s > newest_s ? (uint64_t)f->now_s - newest_s : 0;
-    problem_add_consequence(p, "The mirror in %s has %s%s as of %s ago, as ordinary files%s",
-                            text_of(newest, "destination"), what, folder,
-                            time_span_text(age_s, span),
-                            is_damaged(newest) ? ", but some of its copies are damaged" : "");
+    problem_add_consequence(
+        p, "The mirror in %s has %s%s as of %s ago%s%s", text_of(newest, "destination"), what,
+        folder, time_span_text(age_s, span), is_in_bucket(newest) ? "" : ", as ordinary files",
+        is_damaged(newest) ? ", but some of its copies are damaged" : "");
     if (f->lost_files > 0)
         problem_add_consequence(p, "It has %" PRIu64 " of the %" PRId64 " lost file%s%s",
                                 f->lost_files_mirrored, f->lost_files,

@@ -194,7 +194,7 @@ def needed_options(scene, dice, call):
     needed = []
     if len(scene.census.mounts) > 1 and not any(map(scene.census.mount_of, call.operands)):
         needed.append('--mount')
-    if scene.main.is_encrypted and call.name not in ('bench', 'web') or call.has('--encrypt'):
+    if scene.main.is_encrypted and call.name not in ('bench', 'web', 'mirror') or call.has('--encrypt'):
         needed.append('--key-file')
     if scene.main.is_cluster or call.name in ('up', 'down'):
         needed += ['--dir'] + (['--cluster'] if call.name in ('mount', 'maintenance') else [])

@@ -69,6 +69,7 @@ cli_fn cli_export, cli_import, cli_mirror;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 
 struct cli_restore {
+    const char *bucket;        /* the name of a mirror that was mounted for this, or NULL */
     int64_t keep_s, overdue_s; /* for the next run, as in struct mirror */
     struct vs_json **report;   /* With --json, it takes the result in place of standard output. */
 };

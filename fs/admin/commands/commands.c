@@ -95,18 +95,20 @@ const struct cli_command cli_commands[] = {
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
     { "mirror", "[SOURCE]... DEST", cli_mirror,
       "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --damaged --dry-run "
-      "--plain --progress --yes --json",
+      "--plain --endpoint --credentials --region --key-file --progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. Several sources keep their paths from the top of the library. Folders "
       "with the setting mirror=no are left out. DEST must be empty at first. Only the user who "
       "runs it can enter DEST. "
       "A copy stays while its file fails, or an alarm concerns it. "
+      "If DEST is s3://BUCKET/PREFIX, the copy is an encrypted library in that bucket; the first "
+      "run needs --endpoint, and prints a recovery sheet. "
       "A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "
       "damaged copies, and otherwise 1.",
       "vstackfs mirror /mnt/videos /mnt/usb\n"
-      "vstackfs mirror --verify --bwlimit 20M /mnt/videos /mnt/offsite\n"
+      "vstackfs mirror --bwlimit 20M /mnt/videos/Family s3://backup/videos\n"
       "vstackfs mirror --restore /mnt/usb /mnt/videos", .is_strict = true },
     { "info", "PATH", cli_info, "--chunks --json", "show how a file or folder is stored",
       "Prints the state, redundancy scheme, size, duration and checksum of a file. For a folder, "

@@ -2,14 +2,17 @@
 #include "fs/admin/mirror/mirror.h"
 #include "common/base/cleanup.h"
 #include "common/base/list.h"
+#include "common/base/time_span.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/mirror/mirror_bucket.h"
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
-#define PASSES_MAX 100
-#define TIME_S_MAX (INT64_C(36500) * 86400)
+#define UPLOAD_BYTES_PER_S 5000000 /* for an estimate: 40 Mbit/s */
+#define PASSES_MAX         100
+#define TIME_S_MAX         (INT64_C(36500) * 86400)
 
 struct command {
     struct mirror mirror;
@@ -22,6 +25,11 @@ struct command {
 static const char *const event_words[MIRROR_EVENTS] = { "failed",  "busy",    "foreign", "damaged",
                                                         "expired", "planned", "inexact" };
 static atomic_bool is_stopped;
+
+static bool is_bucket(const char *operand)
+{
+    return strncmp(operand, "s3://", strlen("s3://")) == 0;
+}
 
 static void stop(int signal_number)
 {
@@ -171,6 +179,20 @@ static void reset_for_next_pass(struct command *c, const struct mirror *options)
         }
 }
 
+static void announce_first_upload(const struct mirror *m)
+{
+    const uint64_t bytes_per_s = m->bytes_per_s > 0 ? m->bytes_per_s : UPLOAD_BYTES_PER_S;
+    const uint64_t left = m->source.bytes > m->target.bytes ? m->source.bytes - m->target.bytes : 0;
+    char size[CLI_SIZE_BYTES], span[TIME_SPAN_BYTES];
+
+    if (m->is_dry_run || left == 0 || cli_number(m->record, "completed_s") > 0)
+        return;
+    (void)cli_fail("the first upload of %s takes about %s at %.3g Mbit/s; after an interruption, "
+                   "the next run continues it",
+                   cli_size(left, size), time_span_text(left / bytes_per_s + 1, span),
+                   (double)bytes_per_s * 8 / 1e6);
+}
+
 /* A pass frees space only at its end, so on a full disk another follows as long as that helps. */
 static int update(struct command *c, const struct cli_args *a)
 {
@@ -183,7 +205,9 @@ static int update(struct command *c, const struct cli_args *a)
     for (unsigned pass = 1;; pass++) {
         const uint64_t freed_before = m->removed + m->expired;
 
-        has_run = mirror_open(m, c->destination) == 0;
+        has_run = mirror_open(m, m->bucket != NULL ? MIRROR_BUCKET_MOUNT : c->destination) == 0;
+        if (has_run && pass == 1 && m->bucket != NULL)
+            announce_first_upload(m);
         code = has_run ? mirror_run(m) : 1;
         if (m->no_space == 0 || m->removed + m->expired == freed_before || pass == PASSES_MAX)
             break;
@@ -197,13 +221,31 @@ static int update(struct command *c, const struct cli_args *a)
     return end_command(c, a, code);
 }
 
+static int update_bucket(struct command *c, const struct cli_args *a)
+{
+    struct mirror_bucket bucket;
+    int code = mirror_bucket_open(&bucket, a, c->destination, c->sources.top);
+
+    c->mirror.bucket = bucket.name;
+    c->mirror.is_called_off = bucket.is_in_use;
+    if (code == 0) {
+        code = update(c, a);
+        mirror_bucket_report(&bucket);
+    } else {
+        record_outcome(c, false, code);
+    }
+    mirror_bucket_close(&bucket);
+    c->mirror.bucket = NULL;
+    return code;
+}
+
 static int update_folders(struct command *c, const struct cli_args *a)
 {
-    int code = mirror_sources_open(a->rest, (unsigned)a->rest_count - 1, c->destination, false,
-                                   &c->sources);
+    int code = mirror_sources_open(a->rest, (unsigned)a->rest_count - 1, c->destination,
+                                   is_bucket(c->destination), &c->sources);
 
     if (code == 0)
-        code = update(c, a);
+        code = is_bucket(c->destination) ? update_bucket(c, a) : update(c, a);
     else
         record_outcome(c, false, code);
     mirror_sources_close(&c->sources);
@@ -230,9 +272,9 @@ static int verify_alone(struct command *c, const struct cli_args *a)
 static int restore(struct command *c, const struct cli_args *a)
 {
     struct mirror *m = &c->mirror;
-    struct cli_restore options = { .keep_s = m->keep_s,
-                                   .overdue_s = m->overdue_s,
-                                   .report = &c->restore };
+    struct cli_restore options = {
+        .bucket = m->bucket, .keep_s = m->keep_s, .overdue_s = m->overdue_s, .report = &c->restore
+    };
     int code;
 
     if (m->is_keep_in_minutes && !m->is_confirmed) {
@@ -249,9 +291,32 @@ static int restore(struct command *c, const struct cli_args *a)
     return code;
 }
 
+static int restore_bucket(struct command *c, struct cli_args *a)
+{
+    struct mirror_bucket bucket;
+    int code = mirror_bucket_open(&bucket, a, a->rest[0], a->rest[1]);
+
+    c->mirror.bucket = bucket.name;
+    a->rest[0] = MIRROR_BUCKET_MOUNT;
+    if (code == 0)
+        code = restore(c, a);
+    mirror_bucket_close(&bucket);
+    c->mirror.bucket = NULL;
+    return code;
+}
+
 /* Return what is wrong with the combination of arguments, or NULL. */
 static const char *usage_error(const struct cli_args *a)
 {
+    const char *mirror = a->rest[a->restore ? 0 : a->rest_count - 1];
+    const bool has_address =
+        a->bucket.endpoint != NULL || a->bucket.keys != NULL || a->bucket.region != NULL;
+
+    if (!is_bucket(mirror) && (has_address || a->key_file != NULL))
+        return "--endpoint, --credentials, --region and --key-file need a mirror in "
+               "s3://BUCKET/PREFIX";
+    if (is_bucket(mirror) && a->rest_count == 1)
+        return "a mirror in a bucket needs a directory of its library too";
     if (a->forget && (a->dry_run || a->restore))
         return "--forget does not go with --dry-run or --restore; nothing was changed";
     if (a->only_damaged && !a->restore)
@@ -277,8 +342,11 @@ int cli_mirror(struct cli_args *a)
                                      .report = on_event,
                                      .source.is_stopped = &is_stopped } };
     struct mirror *m = &c.mirror;
+    char bucket[S3_PLACE_BYTES];
 
     c.destination = a->rest[a->rest_count - 1];
+    if (is_bucket(c.destination)) /* The library knows it by one name. */
+        c.destination = mirror_bucket_name(c.destination, bucket);
     if (a->overdue != NULL && strcmp(a->overdue, "never") == 0)
         m->overdue_s = MIRROR_NEVER;
     else if (!parse_time(a->overdue, &m->overdue_s))
@@ -294,5 +362,7 @@ int cli_mirror(struct cli_args *a)
         return mirror_forget(a->rest[0], c.destination);
     if (a->rest_count == 1)
         return verify_alone(&c, a);
-    return a->restore ? restore(&c, a) : update_folders(&c, a);
+    if (!a->restore)
+        return update_folders(&c, a);
+    return is_bucket(a->rest[0]) ? restore_bucket(&c, a) : restore(&c, a);
 }

@@ -45,7 +45,7 @@ void mirror_check_hold(struct mirror *m)
 /* Give an empty destination an id. */
 static int pair_new(struct mirror *m, const struct vs_json *records)
 {
-    const char *path = m->target.sources->path;
+    const char *path = mirror_destination(m);
     uint8_t random[MIRROR_ID_BYTES / 2];
 
     if (!m->is_new && mirror_record_find(records, "destination", path) != NULL)
@@ -76,7 +76,7 @@ static bool was_restored_here(const struct mirror *m, const struct vs_json *reco
 
 static int pair_existing(const struct mirror *m, const struct vs_json *record, const char *identity)
 {
-    const char *path = m->target.sources->path, *source = m->named.path;
+    const char *path = mirror_destination(m), *source = m->named.path;
 
     if (!m->adopts && strcmp(m->mark.source, identity) != 0)
         return cli_fail("%s: it mirrors another library or directory than %s; to bring its files "

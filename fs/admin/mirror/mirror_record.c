@@ -338,7 +338,8 @@ int mirror_forget(const char *source, const char *destination)
     return 0;
 }
 
-int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s)
+int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep_s,
+                          int64_t overdue_s)
 {
     CLI_AUTO_JSON struct vs_json *records = mirror_records(c->library.mount), *j = NULL;
     const struct mirror_mark *mark = &c->sources->mark;
@@ -352,7 +353,8 @@ int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_
     if (records == NULL || mirror_identity(c->destinations->fd, identity) < 0)
         return cli_fail("%s: cannot read the list of its mirrors", c->library.mount);
     is_own_mirror = strcmp(identity, mark->source) == 0 && mark->runs <= cli_number(old, "runs");
-    j = mirror_record_new(old, restore_folder(c), identity, c->sources->path);
+    j = mirror_record_new(old, restore_folder(c), identity,
+                          bucket != NULL ? bucket : c->sources->path);
     if (!is_own_mirror)
         vs_json_set_u64(j, "restored_runs", mark->runs);
     if (mirror_settings_read(c->sources->fd, &settings) == 0) {

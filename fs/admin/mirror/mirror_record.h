@@ -33,8 +33,9 @@ int mirror_record_damage(struct mirror *m, uint64_t count);
 int mirror_record_share(struct mirror *m);
 /* Save that the run was complete. */
 int mirror_complete(struct mirror *m);
-/* After a restore, let the library's next run take the mirror over. `keep_s` and `overdue_s` are as
- * in struct mirror, for that run. */
-int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s);
+/* After a restore, let the library's next run take the mirror over. The other arguments are as in
+ * struct mirror, for that run. */
+int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep_s,
+                          int64_t overdue_s);
 
 #endif

@@ -5,9 +5,10 @@
 . "$(dirname "$0")/../minio_lib.sh"
 await "$PATIENCE_S" put backup
 s3_start
+need_root "a mirror in a bucket mounts in a namespace of its own"
 
 machine=$CASE_DIR/machine
-MNT=$machine/mnt/videos DATA=$machine/var/lib/vstack offsite=$machine/mnt/offsite
+MNT=$machine/mnt/videos DATA=$machine/var/lib/vstack
 sed -E "s#([ >])/(mnt|root|var)/#\1$machine/\2/#g; s#https://s3.example.org#$ENDPOINT#" "$ROOT/docs/guide/BACKING_UP.md" >"$WORK/page.md"
 section() {
     PATH=$BUILD:$PATH DOC_CONSOLE_PROMPT='$ ' "$ROOT/tests/e2e/doc_console.py" "$WORK/page.md" "## $1"
@@ -32,26 +33,20 @@ vs_mount
 cp -a "$WORK/originals/." "$MNT"
 section "Mirror to a disk"
 section "Mirror to a bucket"
-refute grep -r "a private subtitle" "$CASE_DIR/minio"
+refute grep -r -e "a private subtitle" -e wedding -e Holiday "$CASE_DIR/minio"
 
-# The last run is followed by a crash, not by an unmount.
-vs --key-file "$machine/root/offsite.key" --data "$machine/var/lib/vstack-offsite" "$offsite"
 for top in "$MNT" "$WORK/originals"; do mv "$top/Holiday" "$top/Summer" && echo late >"$top/late.txt"; done
-equal "bytes for a renamed folder and a small file" "$(vs mirror --json "$MNT" "$offsite" | jq .written_bytes)" 5
-MNT=$offsite DATA=$machine/var/lib/vstack-offsite vs_kill9
-force_umount "$offsite"
+equal "bytes for a renamed folder and a small file" "$(vs mirror --json "$MNT" s3://backup/videos | jq .written_bytes)" 5
 vs mirror "$MNT" "$machine/mnt/usb"
 vs_umount
 
 mv "$machine/root/offsite.key" "$machine/mnt/usb" "$WORK"
 new_machine
 mv "$WORK/offsite.key" "$machine/root"
-section "Drill: the machine is lost"
-has_originals "$offsite"
 vs_mount
-equal "files copied to the continued bucket" "$(vs mirror --json --restore "$offsite" "$MNT" | jq .copied)" 0
+section "Drill: the machine is lost"
 has_originals "$MNT"
-vs umount "$offsite"
+equal "files copied to the continued bucket" "$(vs mirror --json "$MNT" s3://backup/videos | jq .copied)" 0
 vs_umount
 
 new_machine

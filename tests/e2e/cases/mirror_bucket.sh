@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# A mirror in a bucket, in one command each way. Everything but the bucket and the recovery sheet is destroyed, also during a run.
+. "$(dirname "$0")/../lib.sh"
+. "$(dirname "$0")/../trash_lib.sh"
+. "$(dirname "$0")/../mirror_lib.sh"
+. "$(dirname "$0")/../s3_lib.sh"
+need_root "the run mounts in a namespace of its own"
+
+s3_start
+home=$CASE_DIR/home bucket=s3://films/$PREFIX
+access=(--endpoint "$ENDPOINT" --credentials "$KEYS")
+terminal() {
+    python3 "$ROOT/tests/e2e/terminal.py" "$@"
+}
+sums() {
+    (cd "$1" && find Family -type f -exec sha256sum {} + | sort)
+}
+is_unmounted() {
+    flock -n "$1" true
+}
+new_library "$home"
+mkdir -p "$home"/{Family/Confidential,Movies}
+make_bytes "$home/Family/Confidential/honeymoon" $((CHUNK + 1))
+seq -f 'a private subtitle %g' 10000 >"$home/Family/long.srt"
+echo 'a private subtitle' >"$home/Family/short.srt"
+echo other >"$home/Movies/movie"
+
+echo "== the first run starts when the key has been typed back"
+vs_refused 'a script gives --key-file' mirror "$home/Family" "$bucket" "${access[@]}"
+refute terminal see=sheet: $'key=a\n' see=sheet: $'key=b\n' see=sheet: $'key=c\n' 'see=nothing was uploaded' -- \
+    "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}"
+equal "data directories" "$(find "$home.data/mirrors" -name data)" ''
+python3 - "$WORK/sheet" "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}" <<'END'
+import os, pty, re, sys
+screen = b''
+def read(fd):
+    global screen
+    screen += (data := os.read(fd, 4096))
+    if data and screen.endswith(b'from your sheet: '):
+        os.write(fd, re.search(rb'key +([-0-9a-f]{39})', screen)[1] + b'\n')
+    return data
+status = pty.spawn(sys.argv[2:], read)
+open(sys.argv[1], 'wb').write(screen.replace(b'\r', b''))
+sys.exit(status != 0)
+END
+finds 'the first upload of 4.2 MiB takes about' <"$WORK/sheet"
+key=$(sed -n 's/^  key  *//p' "$WORK/sheet")
+equal "the mirror" "$(MNT=$home vs_status '.mirrors[] | "\(.destination) \(.folders)"')" "$bucket [\"Family\"]"
+[ -n "${S3_ENDPOINT:-}" ] || refute grep -ra -e private -e honeymoon -e Confidential "$CASE_DIR/s3"
+
+echo "== later runs need no options"
+mv "$home/Family/Confidential" "$home/Family/Renamed"
+mirror 0 '[.copied, .renamed]' '[0,1]' "$home/Family" "$bucket/"
+equal "warnings" "$(cat "$WORK/warnings")" ''
+vs_refused 'another endpoint' mirror "$home/Family" "$bucket" --endpoint http://127.0.0.1:9 --credentials "$KEYS"
+MNT=$home cured_at_once mirror_failed 'mirror /'
+
+echo "== the machine is lost during a run"
+echo late >"$home/Family/late"
+mirror 0 .copied 1 "$home/Family" "$bucket"
+sums "$home" >"$WORK/sums"
+make_bytes "$home/Family/unfinished" "$MIB"
+"$VSTACKFS" mirror --bwlimit 1K "$home/Family" "$bucket" >/dev/null 2>&1 </dev/null &
+run=$!
+is_uploading() {
+    find "/proc/$run/root/run/vstack-mirror/.vstackfs-mirror/staged" -name '*.part' -size 1024k | finds .
+}
+await "$PATIENCE_S" is_uploading
+refute grep -F " /run/vstack-mirror " /proc/self/mountinfo
+vs_refused 'another run is using it' mirror "$home/Family" "$bucket"
+supervisor=$(pgrep -P $run)
+kill -KILL "$supervisor" $run
+wait $run 2>/dev/null || :
+await "$PATIENCE_S" is_unmounted "$(echo "$home".data/mirrors/*/data/lock)"
+new_library "$home"
+
+echo "== a used prefix gets no new library"
+(umask 077 && echo 'another passphrase' >"$WORK/other.key" && echo "$key" >"$WORK/key")
+mkdir "$home/Family"
+vs_refused 'restore it with --restore' mirror "$home/Family" "$bucket" "${access[@]}" --key-file "$WORK/other.key"
+rmdir "$home/Family"
+
+echo "== the command on the sheet restores it"
+restore=$(sed -n "s|^  vstackfs \(.*\) /mnt/videos \(.*\) CREDENTIALS|$VSTACKFS \1 $home \2 $KEYS|p" "$WORK/sheet")
+refute terminal see=sheet: $'key=a wrong key\n' 'see=cannot read the backup' -- bash -c "$restore"
+terminal see=sheet: "key=$key"$'\n' -- bash -c "$restore"
+sums "$home" | diff "$WORK/sums" -
+absent "$home/Movies"
+
+echo "== the new machine continues it, also after a killed run"
+mirror 0 '[.copied, .removed]' '[0,0]' "$home/Family" "$bucket"
+make_bytes "$home/Family/unfinished" "$MIB"
+"$VSTACKFS" mirror --bwlimit 1K "$home/Family" "$bucket" >/dev/null 2>&1 </dev/null &
+run=$!
+await "$PATIENCE_S" is_uploading
+kill -KILL $run
+wait $run 2>/dev/null || :
+await "$PATIENCE_S" is_unmounted "$(echo "$home".data/mirrors/*/data/lock)"
+mirror 0 '[.copied, .removed]' '[1,0]' "$home/Family" "$bucket"
+sums "$home" >"$WORK/sums"
+rm "$home/Family/late"
+mirror 0 .restore.copied 1 --restore "$bucket" "$home"
+mirror 0 .complete true "$home/Family" "$bucket"
+
+echo "== a script with a key file, which is not copied"
+new_library "$home"
+mirror 0 .restore.copied 5 --restore "$bucket" "$home" "${access[@]}" --key-file "$WORK/key"
+sums "$home" | diff "$WORK/sums" -
+mirror 0 .copied 5 "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
+finds "keep a copy of $WORK/other.key" <"$WORK/warnings"
+refute grep -r -e "$key" -e 'another passphrase' "$home.data/mirrors" "$WORK/warnings"
+mirror 0 .verified 5 --verify "$home" "$bucket-2"
+
+echo "== a library that has lost this state adopts its backup"
+rm -r "$home.data/mirrors"
+mirror 0 '[.copied, .removed]' '[0,0]' --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
+cat "$WORK/warnings"
+MNT=$home DATA=$home.data vs_umount
