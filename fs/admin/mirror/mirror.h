@@ -4,8 +4,8 @@
  * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
  * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:
  * new content goes to a free path, or waits in a staging directory. Only then, and only without an
- * error or a hold, does it rename, replace and delete. Failure: the next run continues, and finds
- * the staged files by their identity.
+ * hold, does it rename, replace and delete. Failure: a file that fails keeps its earlier copies.
+ * The next run continues, and finds the staged files by their identity.
  *
  * Threads: the caller's. */
 #ifndef VS_FS_ADMIN_MIRROR_MIRROR_H
@@ -15,6 +15,8 @@
 #include "fs/admin/copy/mirror_freeze.h"
 #include "fs/admin/copy/mirror_paths.h"
 #include "fs/admin/copy/mirror_rules.h"
+#include "fs/admin/mirror/mirror_folders.h"
+#include "fs/admin/mirror/mirror_record.h"
 
 #define MIRROR_NEVER             INT64_MAX
 #define MIRROR_OVERDUE_S_DEFAULT (INT64_C(7) * 86400)
@@ -28,6 +30,7 @@ enum mirror_event {
     MIRROR_DAMAGED, /* The copy differed from the unchanged source. */
     MIRROR_EXPIRED, /* The kept files of one run were deleted. */
     MIRROR_PLANNED, /* A dry run would change this. */
+    MIRROR_INEXACT, /* Its copy lacks a user attribute or the time, which the disk cannot store. */
     MIRROR_EVENTS,
 };
 
@@ -62,7 +65,12 @@ struct mirror {
     /* Set by the caller, as is `source.is_stopped`. */
     bool verifies, is_new, adopts, is_dry_run;
     bool is_confirmed;       /* Ask no questions. */
+    bool may_decrypt;        /* The copies of an encrypted library may be plain. */
     bool is_keep_in_minutes; /* The user may have meant months. */
+    bool is_first_pass;
+    const struct mirror_sources *sources;
+    const char
+        *bucket; /* what the user calls a destination that was mounted for this run, or NULL */
     uint64_t bytes_per_s;
     int64_t keep_s, overdue_s; /* 0: as in the last run */
     void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
@@ -70,6 +78,7 @@ struct mirror {
     struct copy_root named; /* SOURCE as the user gave it, which is identified and recorded */
     struct copy source;     /* Its source is the directory that is read. */
     struct copy target; /* Its source is the destination; its library is that of the destination. */
+    const struct copy_entry *examined; /* the last directory that mirror_selects() has seen */
     struct mirror_mark mark;
     struct mirror_settings settings;
     struct mirror_paths paths; /* as of the start */
@@ -81,17 +90,18 @@ struct mirror {
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
-    const char *hold;       /* why nothing may be deleted, besides errors, or NULL */
+    const char *hold;       /* why nothing may be deleted, or NULL */
+    bool has_failed;        /* An error concerns more than one file, so nothing may be deleted. */
     struct mirror_freeze freeze;
     uint64_t frozen;                      /* obsolete copies that stay for that */
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
-    uint64_t events[MIRROR_EVENTS], no_space;
+    uint64_t events[MIRROR_EVENTS], no_space, missing_bytes; /* the last two: what did not fit */
     uint64_t copied, written_bytes, renamed, removed, verified, expired, without_checksum;
 };
 
 /* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
-int mirror_open(struct mirror *m, const char *source, const char *destination);
+int mirror_open(struct mirror *m, const char *destination);
 int mirror_run(struct mirror *m);
 void mirror_close(struct mirror *m);
 /* In place of mirror_open() and mirror_run(): check the mirror at `path` without its library. */
@@ -101,39 +111,15 @@ int mirror_verify_alone(struct mirror *m, const char *path);
 void mirror_record_failure(const char *source, const char *destination, const char *failure);
 /* Say how to get space on a full destination. */
 void mirror_advise_on_space(struct mirror *m);
+/* The library keeps only the number of its runs, so that the disk can return. */
 int mirror_forget(const char *source, const char *destination);
 
-/* ---- between the parts: mirror_record.c ---- */
-
-/* Whether `copy` has the type, size and modification time of `source`. */
-bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
-/* Return an object with the array "mirrors" of a library, if it has any. NULL: it is unreadable. */
-struct vs_json *mirror_records(const char *mount);
-/* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
-const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
-                                         const char *text);
-/* Make a record with the history of `old`, which may be NULL. */
-struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
-                                  const char *identity, const char *destination);
-/* A NULL `record` is removed. Returns the exit code. */
-int mirror_record_save(const char *mount, const char *id, const struct vs_json *record);
-/* Record in the library that the run `mark.runs` begins. `old` may be NULL. These return the
- * exit code. */
-int mirror_record_begin(struct mirror *m, const struct vs_json *old);
-/* Save the number of copies that are known to be damaged, and the first of their paths. */
-int mirror_record_damage(struct mirror *m, uint64_t count);
-/* Save that the run has read its share of the copies. */
-int mirror_record_share(struct mirror *m);
-/* Save that the run was complete. */
-int mirror_complete(struct mirror *m);
-/* After a restore, let the library's next run take the mirror over. `keep_s` and `overdue_s` are as
- * in struct mirror, for that run. */
-int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s);
-
-/* ---- mirror_open.c ---- */
+/* ---- between the parts: mirror_open.c ---- */
 
 /* Return the path of the source from the root of its library. */
 const char *mirror_folder(const struct mirror *m);
+/* Return the name of the destination in the status. */
+const char *mirror_destination(const struct mirror *m);
 /* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
 
@@ -171,7 +157,10 @@ void mirror_report(struct mirror *m, enum mirror_event event, const struct copy 
                    const struct copy_entry *e, const char *text);
 /* Return the name of the destination with the path of `e`, or NULL. */
 struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
+/* Returns 1 if the copy is inexact (MIRROR_INEXACT). */
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* Keep the earlier copies of a file of the source, and whatever has its paths. */
+void mirror_keep_copies(struct mirror *m, const struct copy_entry *file);
 /* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */
 void mirror_fetch(struct mirror *m, struct copy_entry *file);
 

@@ -1,13 +1,18 @@
-/* mirror_record: the record that a library has of each mirror, for its status, and the identity of
- * its files. */
+/* mirror_record: see the header. */
+#include "fs/admin/mirror/mirror_record.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/os/device.h"
+#include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/mirror/mirror.h"
+#include "node/drive/smart.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/xattr.h>
 
 #define DAMAGED_PATHS_MAX   10
@@ -72,17 +77,26 @@ const struct vs_json *mirror_record_find(const struct vs_json *records, const ch
 
 int mirror_record_save(const char *mount, const char *id, const struct vs_json *record)
 {
-    VS_AUTO_FREE char *text = record != NULL ? vs_json_print(record, false) : strdup("");
+    VS_AUTO_FREE char *text = vs_json_print(record, false);
     VS_AUTO_FD int fd = open(mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     char name[VALUE_BYTES];
 
     snprintf(name, sizeof(name), MIRRORS_XATTR_PREFIX "%.64s", id);
-    if (text == NULL || fd < 0 ||
-        (record ? fsetxattr(fd, name, text, strlen(text), 0) : fremovexattr(fd, name)) < 0 ||
-        fsync(fd) < 0)
+    if (text == NULL || fd < 0 || fsetxattr(fd, name, text, strlen(text), 0) < 0 || fsync(fd) < 0)
         return cli_fail("%s: cannot record the mirror in this directory: %s", mount,
                         strerror(errno));
     return 0;
+}
+
+uint64_t mirror_forgotten_runs(const char *mount, const char *id)
+{
+    VS_AUTO_FD int fd = open(mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    CLI_AUTO_JSON struct vs_json *remainder = NULL;
+    char name[VALUE_BYTES];
+
+    snprintf(name, sizeof(name), MIRRORS_XATTR_PREFIX "%.64s", id);
+    remainder = mirror_settings_load(fd, name);
+    return cli_number(remainder, "forgotten_runs");
 }
 
 static void copy_number(const struct vs_json *from, const char *key, struct vs_json *to)
@@ -117,7 +131,12 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                         "state_of_ms",
                                         "verified_s",
                                         "scrubbed_day",
+                                        "inexact",
+                                        "no_backup_bytes",
+                                        "no_backup_unknown",
                                         "damaged" };
+    static const char *const kept_lists[] = { "damaged_files", "folders", "left_out",
+                                              "no_backup_in" };
     struct vs_json *j = vs_json_object();
 
     vs_json_set_text(j, "source", folder);
@@ -127,16 +146,49 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
     vs_json_set_u64(j, "created_s", now_s());
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++)
         copy_number(old, kept[i], j);
-    copy_texts(old, "damaged_files", j);
+    for (size_t i = 0; i < sizeof(kept_lists) / sizeof(kept_lists[0]); i++)
+        copy_texts(old, kept_lists[i], j);
+    if (vs_json_get_text(old, "disk") != NULL)
+        vs_json_set_text(j, "disk", vs_json_get_text(old, "disk"));
     return j;
+}
+
+struct vs_json *mirror_record_copy(const struct vs_json *old)
+{
+    struct vs_json *j =
+        mirror_record_new(old, cli_text(old, "source"), cli_text(old, "source_identity"),
+                          cli_text(old, "destination"));
+
+    copy_number(old, "next_keep_s", j);
+    copy_number(old, "next_overdue_s", j);
+    return j;
+}
+
+/* Disks that take turns have one path, so messages need another name. */
+static void name_disk(const struct mirror *m, struct vs_json *record)
+{
+    char label[FSLABEL_MAX + 1] = "";
+    struct device_identity device;
+    struct smart_disk disk;
+
+    device_identify(m->root, &device);
+    device.names[strcspn(device.names, " ")] = '\0';
+    smart_disk_init(&disk, "", device.names);
+    if (disk.serial[0] != '\0')
+        vs_json_set_text(record, "disk", disk.serial);
+    else if (ioctl(m->root, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
+        vs_json_set_text(record, "disk", label);
 }
 
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
 {
     struct vs_json *j =
-        mirror_record_new(old, mirror_folder(m), m->mark.source, m->target.sources->path);
+        mirror_record_new(old, mirror_folder(m), m->mark.source, mirror_destination(m));
 
     m->record = j;
+    mirror_record_folders(m, old);
+    if (m->target.library.status == NULL)
+        name_disk(m, j);
     m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
     if (m->target.library.status ==
         NULL) /* A library scrubs itself, and its reads may cost money. */
@@ -163,10 +215,7 @@ static void set_failure(const char *mount, const struct vs_json *old, const char
 
     if (failure == NULL && vs_json_get(old, "failure") == NULL)
         return;
-    j = mirror_record_new(old, cli_text(old, "source"), cli_text(old, "source_identity"),
-                          cli_text(old, "destination"));
-    copy_number(old, "next_keep_s", j);
-    copy_number(old, "next_overdue_s", j);
+    j = mirror_record_copy(old);
     if (failure != NULL)
         vs_json_set_text(j, "failure", failure);
     (void)mirror_record_save(mount, cli_text(old, "id"), j);
@@ -190,9 +239,13 @@ void mirror_record_failure(const char *source, const char *destination, const ch
     run = mirror_record_new(NULL, below + (*below == '/'), "", to != NULL ? to : destination);
     records = mirror_records(mount);
     for (const struct vs_json *r = vs_json_first(vs_json_get(records, "mirrors")); r != NULL;
-         r = vs_json_next(r))
-        if (has_same_member(r, run, "source") && has_same_member(r, run, "destination"))
+         r = vs_json_next(r)) {
+        const bool has_folders = vs_json_get(r, "folders") != NULL;
+
+        if ((has_folders || has_same_member(r, run, "source")) &&
+            has_same_member(r, run, "destination"))
             set_failure(mount, r, failure);
+    }
 }
 
 /* Return the first paths in the library, as far as the record has space. */
@@ -252,9 +305,14 @@ int mirror_complete(struct mirror *m)
 {
     if (m->target.library.status != NULL && await_metadata_copy(m) != 0)
         return 1;
+    mirror_record_left_out(m);
+    vs_json_set_u64(m->record, "no_backup_bytes", 0); /* until mirror_survey() */
+    vs_json_set_u64(m->record, "no_backup_unknown", 0);
     vs_json_set_u64(m->record, "completed_s", now_s());
     vs_json_set_u64(m->record, "state_of_ms", m->began_ms);
     vs_json_set_u64(m->record, "completed_running_s", (uint64_t)m->settings.library_running_s);
+    if (m->events[MIRROR_INEXACT] + cli_number(m->record, "inexact") > 0)
+        vs_json_set_u64(m->record, "inexact", m->events[MIRROR_INEXACT]);
     if (m->verifies)
         vs_json_set_u64(m->record, "verified_s", now_s());
     return mirror_record_save(m->source.library.mount, m->mark.id, m->record);
@@ -263,7 +321,7 @@ int mirror_complete(struct mirror *m)
 int mirror_forget(const char *source, const char *destination)
 {
     VS_AUTO_FREE char *path = realpath(destination, NULL);
-    CLI_AUTO_JSON struct vs_json *records = NULL;
+    CLI_AUTO_JSON struct vs_json *records = NULL, *remainder = vs_json_object();
     const struct vs_json *record;
     char mount[CLI_PATH_BYTES];
 
@@ -273,10 +331,15 @@ int mirror_forget(const char *source, const char *destination)
     record = mirror_record_find(records, "destination", path != NULL ? path : destination);
     if (record == NULL)
         return cli_fail("%s: no such mirror; vstackfs status lists them", destination);
-    return mirror_record_save(mount, cli_text(record, "id"), NULL);
+    vs_json_set_u64(remainder, "forgotten_runs", cli_number(record, "runs"));
+    if (mirror_record_save(mount, cli_text(record, "id"), remainder) != 0)
+        return 1;
+    mirror_survey(mount);
+    return 0;
 }
 
-int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_s)
+int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep_s,
+                          int64_t overdue_s)
 {
     CLI_AUTO_JSON struct vs_json *records = mirror_records(c->library.mount), *j = NULL;
     const struct mirror_mark *mark = &c->sources->mark;
@@ -290,7 +353,8 @@ int mirror_record_restore(const struct copy *c, int64_t keep_s, int64_t overdue_
     if (records == NULL || mirror_identity(c->destinations->fd, identity) < 0)
         return cli_fail("%s: cannot read the list of its mirrors", c->library.mount);
     is_own_mirror = strcmp(identity, mark->source) == 0 && mark->runs <= cli_number(old, "runs");
-    j = mirror_record_new(old, restore_folder(c), identity, c->sources->path);
+    j = mirror_record_new(old, restore_folder(c), identity,
+                          bucket != NULL ? bucket : c->sources->path);
     if (!is_own_mirror)
         vs_json_set_u64(j, "restored_runs", mark->runs);
     if (mirror_settings_read(c->sources->fd, &settings) == 0) {

@@ -188,6 +188,10 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
     else
         append(&r, "never complete");
     append(&r, ", to %s", past_text(mirror, "destination"));
+    if (has(mirror, "has_newer_disk") && has(mirror, "disk"))
+        append(&r, " (disk %s)", past_text(mirror, "disk"));
+    if (number(mirror, "inexact") > 0)
+        append(&r, "; inexact copies: %llu", (unsigned long long)number(mirror, "inexact"));
     if (number(mirror, "damaged") > 0)
         append(&r, "; damaged");
     if (has(mirror, "failure"))
@@ -199,6 +203,26 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
         append_age(&r, number(mirror, "verified_s"), now_s);
     }
     add_fact(l, "mirror", &r);
+}
+
+/* The newest complete run has measured it. */
+static void add_no_backup(struct lines *l, const struct vs_json *mirrors)
+{
+    const struct vs_json *newest = NULL;
+    const char *separator = ", most in ";
+    struct row r = { "" };
+
+    for (const struct vs_json *m = vs_json_first(mirrors); m != NULL; m = vs_json_next(m))
+        if (number(m, "state_of_ms") > number(newest, "state_of_ms"))
+            newest = m;
+    if (number(newest, "no_backup_bytes") == 0)
+        return;
+    append(&r, "%s", number(newest, "no_backup_unknown") > 0 ? "at least " : "");
+    append_size(&r, number(newest, "no_backup_bytes"));
+    for (const struct vs_json *place = vs_json_first(vs_json_get(newest, "no_backup_in"));
+         vs_json_text(place) != NULL; place = vs_json_next(place), separator = ", ")
+        append(&r, "%s%s", separator, vs_json_text(place)[0] != '\0' ? vs_json_text(place) : ".");
+    add_fact(l, "no backup", &r);
 }
 
 /* All data has been verified as recently as the disk whose scrub is the oldest. */
@@ -266,6 +290,7 @@ void status_view_facts(struct lines *l, const struct vs_json *status, int64_t no
         lines_add(l, "  %-9s none", "mirror");
     for (; mirror != NULL; mirror = vs_json_next(mirror))
         add_mirror(l, mirror, now_s);
+    add_no_backup(l, vs_json_get(status, "mirrors"));
     if (has(status, "mountpoint"))
         add_scrub(l, status, now_s);
     add_cache(l, vs_json_get(status, "disk_cache"));

@@ -76,6 +76,40 @@ static bool is_overdue(struct vsfs *fs, const struct vs_json *record)
     return !was_switched_off(fs, record, since_s + overdue_s);
 }
 
+static uint64_t completed_s_of(const struct vs_json *record)
+{
+    uint64_t completed_s = 0;
+
+    (void)vs_json_get_u64(record, "completed_s", &completed_s);
+    return completed_s;
+}
+
+static bool has_same_text(const struct vs_json *a, const struct vs_json *b, const char *key)
+{
+    const char *x = vs_json_get_text(a, key), *y = vs_json_get_text(b, key);
+
+    return x != NULL && y != NULL && strcmp(x, y) == 0;
+}
+
+/* Disks that take turns at one path are one backup, which its newest disk stands for. Of equally
+ * new ones, that is the first. */
+static bool has_newer_disk(const struct vs_json *records, const struct vs_json *record)
+{
+    bool is_before = true;
+
+    for (const struct vs_json *r = vs_json_first(records); r != NULL; r = vs_json_next(r)) {
+        const uint64_t theirs_s = completed_s_of(r), ours_s = completed_s_of(record);
+
+        is_before &= r != record;
+        if (!has_same_text(r, record, "source") || !has_same_text(r, record, "destination") ||
+            !mirror_records_have_same_folders(r, record))
+            continue;
+        if (theirs_s > ours_s || (theirs_s == ours_s && is_before))
+            return true;
+    }
+    return false;
+}
+
 int mirrors_add(struct vsfs *fs, struct vs_json *report)
 {
     const int r = mirror_records_add(fs->meta, report);
@@ -83,9 +117,14 @@ int mirrors_add(struct vsfs *fs, struct vs_json *report)
 
     for (size_t n = 0; n < count; n++) {
         struct vs_json *record = vs_json_edit(report, "mirrors", n);
+        const bool is_older = has_newer_disk(vs_json_get(report, "mirrors"), record);
 
-        vs_json_set_bool(record, "overdue", is_overdue(fs, record));
+        if (is_older)
+            vs_json_set_bool(record, "has_newer_disk", true);
+        vs_json_set_bool(record, "overdue", !is_older && is_overdue(fs, record));
     }
+    if (fs->key != NULL)
+        vs_json_set_bool(report, "encrypted", true);
     return r;
 }
 
@@ -96,13 +135,24 @@ static bool is_damaged_file_shown(struct name_filter *filter, const struct vs_js
     return filter->reader->kind == READER_ADMIN || name_filter_finds(filter, vs_json_text(path));
 }
 
+static bool is_folder_shown(struct name_filter *filter, const struct vs_json *path)
+{
+    return vs_json_text(path) != NULL && name_filter_allows(filter, vs_json_text(path));
+}
+
 /* The record stays, because its mirror needs it also after the folder was renamed. */
 static void hide_source(struct name_filter *filter, struct vs_json *record)
 {
     const char *source = vs_json_get_text(record, "source");
+    const size_t folder_count = vs_json_count(vs_json_get(record, "folders"));
+    bool has_all_folders;
 
     name_filter_apply(filter, record, "damaged_files", is_damaged_file_shown);
-    if (source == NULL || name_filter_allows(filter, source))
+    name_filter_apply(filter, record, "folders", is_folder_shown);
+    name_filter_apply(filter, record, "left_out", is_folder_shown);
+    name_filter_apply(filter, record, "no_backup_in", is_folder_shown);
+    has_all_folders = vs_json_count(vs_json_get(record, "folders")) == folder_count;
+    if (source == NULL || (has_all_folders && name_filter_allows(filter, source)))
         return;
     vs_json_set_text(record, "source", READER_HIDDEN_PATH);
     vs_json_set_bool(record, "source_hidden", true);
