@@ -75,7 +75,7 @@ function changeAlertAddress() {
   const url = make("input", { type: "url", required: true, autocomplete: "off" });
   return showForm({ title: "Change the alert address", verb: "Test and save",
     content: ["The new address gets a test, and is saved only if that succeeds. The old one is told of the change.",
-      make("label", {}, "Address of ntfy, Gotify, Discord, Slack or a webhook", url)],
+      make("label", {}, "Address of ntfy, Gotify, Discord, Slack or a webhook, or mailto:NAME@HOST", url)],
     submit: () => post("/api/alerts?action=address", { url: url.value.trim() }).then(() => announce("The address was saved. Check that its test has arrived.")) });
 }
 

@@ -45,7 +45,7 @@ wait $run || status=$?
 cat "$WORK/report"
 equal "the run" "$status $(jq -c '[.complete, (.failed[].path | sub(".*/"; ""))]' "$WORK/report")" '1 [false,"edit"]'
 same "$WORK/1" "$usb/work/edit"
-exists "$usb/work/notes"
+equal "the deleted file" "$(cat "$usb"/.vstackfs-mirror/kept/*/work/notes)" deleted
 await "$PATIENCE_S" has_problem mirror_failed
 
 mirror 0 .complete true "$MNT" "$usb"
