@@ -36,10 +36,12 @@ static bool has_hard_disk(const struct standalone *s)
 {
     char node[MACHINE_PATH_BYTES];
 
-    for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++)
-        if (d->role == DISK_FOR_LIBRARY && d->is_mounted &&
-            is_on(library_node_directory(d, node), DISK_HDD))
+    for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
+        const bool has_node = d->role == DISK_FOR_LIBRARY || d->content == DISK_NODE;
+
+        if (has_node && d->is_mounted && is_on(library_node_directory(d, node), DISK_HDD))
             return true;
+    }
     return false;
 }
 

@@ -8,7 +8,7 @@ set_type() { # TYPE DIRECTORY...
 has_no_cache() {
     nas_setup
     says 'nothing was changed'
-    equal "the cache $1" "$(nas_status .disk_cache)" null
+    equal "the cache $1" "$(nas_status '.disk_cache | tostring')" null
 }
 
 for name in a b c; do new_disk $name; done
