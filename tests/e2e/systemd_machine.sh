@@ -219,9 +219,6 @@ part_mount() {
     systemctl start vstack-mirror@usb
     cmp "$film" '/srv/usb disk/film.mkv'
     systemctl list-timers | grep vstack-mirror@usb.service
-    systemctl stop vstack-mirror@usb.timer # as prerm does
-    /var/lib/dpkg/info/vstack.postinst configure 1.2
-    systemctl is-active vstack-mirror@usb.timer
     systemctl disable --now vstack-mirror@usb.timer
 
     say "an open file survives a crash of the worker, a reload and an upgrade"

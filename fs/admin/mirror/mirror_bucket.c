@@ -263,7 +263,8 @@ void mirror_bucket_report(const struct mirror_bucket *b)
     const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
     char key[CLI_QUOTED_BYTES], data[CLI_QUOTED_BYTES];
 
-    if (status == NULL || cli_state_is(status, "ok"))
+    /* A deletion hold, as after a restore, is only a notice. Here it costs money. */
+    if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
         return;
     (void)cli_fail("warning: the library in %s reports: %s. For its status, mount it on an empty "
                    "directory: vstackfs --key-file %s --data %s DIRECTORY",

@@ -70,7 +70,8 @@ static bool mirror_differs(const struct standalone *s)
 
 static void mirror_print_plan(const struct standalone *s)
 {
-    char size[CLI_SIZE_BYTES];
+    char size[CLI_SIZE_BYTES], former[UNIT_VALUE_BYTES];
+    struct own_file files[FILE_COUNT];
 
     if (!is_wanted(s)) {
         standalone_print_line("mirror", "no longer runs; its files stay");
@@ -84,6 +85,9 @@ static void mirror_print_plan(const struct standalone *s)
                                   cli_size(d->bytes, size));
     if (decrypts(s))
         standalone_print_line("", "its copies are NOT encrypted");
+    make_files(s, files);
+    if (find_former_destination(s, &files[SETTINGS], former))
+        standalone_print_line("", "%s is no longer updated; its files stay", former);
 }
 
 static void mirror_print_kept(const struct standalone *s)

@@ -114,5 +114,16 @@ mirror 0 .verified 5 --verify "$home" "$bucket-2"
 echo "== a library that has lost this state adopts its backup"
 rm -r "$home.data/mirrors"
 mirror 0 '[.copied, .removed]' '[0,0]' --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
-cat "$WORK/warnings"
+
+echo "== a run reports the hold of its library, which can be mounted by hand"
+finds "the library in $bucket-2 reports: " <"$WORK/warnings"
+offsite=$CASE_DIR/offsite data=$(echo "$home".data/mirrors/*/data)
+mkdir "$offsite"
+MNT=$offsite DATA=$data vs_mount --key-file "$WORK/other.key"
+equal "days of its trash" "$(MNT=$offsite vs_status .trash.days)" 30
+MNT=$offsite cured_by deletion_hold vs gc --yes --mount "$offsite"
+MNT=$offsite DATA=$data vs_umount
+MNT=$home DATA=$home.data vs_remount
+mirror 0 .complete true "$home" "$bucket-2"
+equal "warnings" "$(cat "$WORK/warnings")" ''
 MNT=$home DATA=$home.data vs_umount

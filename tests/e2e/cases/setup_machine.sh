@@ -122,6 +122,7 @@ refused 'has a node' --mirror /mnt/disk1/beside
 nas rmdir /mnt/disk1/beside
 refused 'a V-Stack mirror' --disk /mnt/mirror
 nas_setup --disk /dev/disk/by-id/g --mirror /dev/disk/by-id/h
+says '/mnt/mirror is no longer updated'
 nas systemctl start vstack-mirror@main
 equal library "$(nas_status '"\(.nodes | length) \(.mirrors | length)"')" '6 1'
 nas_setup --mirror none
@@ -200,6 +201,13 @@ nas systemctl is-enabled vstack-mirror@main.timer # The library was told to forg
 nas_smb videos3 'put /case/video Trip/second; get Trip/video /case/back'
 same "$WORK/video" "$WORK/back"
 nas cmp /case/video /mnt/mirror/Trip/video
+
+echo "== the mirrors run again after the package was removed and installed"
+nas dpkg --force-depends -r vstack >"$WORK/out" 2>&1
+refute nas systemctl is-active vstack-mirror@main.timer
+nas dpkg --force-depends -i /case/vstack.deb >"$WORK/out" 2>&1
+for name in main trip; do nas systemctl is-active vstack-mirror@$name.timer; done
+await "$PATIENCE_S" nas systemctl -q is-active vstackfs
 
 echo "== a user is told to use sudo"
 exits 1 nas setpriv --reuid anna --regid anna --init-groups vstackfs gc 2>"$WORK/out"

@@ -30,6 +30,7 @@ echo "a private subtitle" >"$WORK/originals/wedding.srt"
 new_machine
 mkdir "$machine/mnt/usb"
 vs_mount
+redundant_storage
 cp -a "$WORK/originals/." "$MNT"
 section "Mirror to a disk"
 section "Mirror to a bucket"
