@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | folders | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -26,6 +26,7 @@
 # locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
 # grants.tar.xz is a data directory with grants, and in it a file of web users with a person.
+# folders.tar.xz is a data directory whose folders have settings, and a mirror of three of them.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
 # classes.tar.xz is a data directory whose trash has each class and a mass change; its manifest is the tree before the deletions.
@@ -227,6 +228,23 @@ make_grants() {
     printf 'unix games games\nperson games\n' >>"$DATA/web-users"
     rm -f "$DATA"/meta/reserve.*
     tar -C "$CASE_DIR" --sort=name --sparse -cf - grants | xz -9 >"$OUT/grants.tar.xz"
+}
+
+make_folders() {
+    vs_mount
+    mkdir -p "$MNT"/{Cameras,Family/Proxies,Movies,Work} "$CASE_DIR/mirror"
+    chmod 751 "$MNT"
+    echo wedding >"$MNT/Family/wedding"
+    echo proxy >"$MNT/Family/Proxies/wedding"
+    echo movie >"$MNT/Movies/movie"
+    echo ad >"$MNT/Work/ad"
+    vs folder "$MNT/Cameras" limit=1M trash=no-hold disks=home
+    vs folder "$MNT/Family/Proxies" mirror=no
+    vs mirror "$MNT"/{Cameras,Family,Work} "$CASE_DIR/mirror"
+    vs_umount
+    rm -f "$DATA"/meta/reserve.*
+    tar -C "$CASE_DIR" --sort=name --sparse --xattrs -cf - folders mirror | xz -9 >"$OUT/folders.tar.xz"
+    rm -r "$CASE_DIR/mirror"
 }
 
 make_renumbered() {
@@ -513,7 +531,7 @@ make_classes() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants folders crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"
