@@ -149,7 +149,8 @@ static void end_answer(struct web *w, struct http_req *q)
 
 static void file_run(struct http_req *q)
 {
-    web_start_with_link(q, file_answer);
+    if (people_begin_download(q))
+        web_start_with_link(q, file_answer);
 }
 
 static void end_run(struct http_req *q)
@@ -158,8 +159,16 @@ static void end_run(struct http_req *q)
 }
 
 const struct http_route web_file_routes[] = {
-    { .path = "/file", .methods = HTTP_GET, .begin = people_with_film, .run = file_run },
-    { .path = "/stream/", .methods = HTTP_GET, .begin = people_with_stream_link, .run = file_run },
+    { .path = "/file",
+      .methods = HTTP_GET,
+      .begin = people_with_film,
+      .run = file_run,
+      .end = people_end_download },
+    { .path = "/stream/",
+      .methods = HTTP_GET,
+      .begin = people_with_stream_link,
+      .run = file_run,
+      .end = people_end_download },
     { .path = "/file/end", .methods = HTTP_POST, .begin = people_with_film, .run = end_run },
 };
 const unsigned web_file_routes_count = sizeof(web_file_routes) / sizeof(web_file_routes[0]);

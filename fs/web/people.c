@@ -13,6 +13,9 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
+
+#define DOWNLOAD_CHECK_NS (250 * VS_NS_PER_MS)
 
 /* ---- the file of users ---- */
 
@@ -58,6 +61,7 @@ int people_start(struct people **ret, const char *users_file, char why[VS_WHY_BY
         return vs_explain(-ENOMEM, why, "users cannot sign in: out of memory");
     }
     pthread_mutex_init(&p->lock, NULL);
+    vs_list_init(&p->downloads);
     people_refresh_locked(p);
     vs_why_printf(why, "%s", p->trouble);
     *ret = p;
@@ -68,6 +72,7 @@ void people_stop(struct people *p)
 {
     if (p == NULL)
         return;
+    vs_worker_stop(&p->download_check);
     if (p->hasher != NULL)
         vs_exec_stop(p->hasher);
     users_close(&p->users);
@@ -236,17 +241,104 @@ struct caller people_caller(struct http_req *q)
     return who.caller;
 }
 
+/* If so, who->link_caller is its maker. */
+static bool uses_link(struct people *p, const struct http_req *q, struct person *who)
+{
+    return people_uses_share_link(q, who) ||
+           people_has_link(p, q, http_req_query(q, "path"), &who->link_until_s, &who->link_caller);
+}
+
 struct caller people_caller_with_link(struct http_req *q)
 {
     struct people *p = ((struct web *)http_req_arg(q))->people;
-    const char *path = http_req_query(q, "path");
     struct person who;
 
     people_find(q, &who);
-    if (people_uses_share_link(q, &who) ||
-        people_has_link(p, q, path, &who.link_until_s, &who.link_caller))
-        return who.link_caller;
-    return who.caller;
+    return uses_link(p, q, &who) ? who.link_caller : who.caller;
+}
+
+/* ---- downloads ---- */
+
+struct download {
+    struct vs_list link;
+    const struct http_req *q;
+    int socket;
+    char name[USER_NAME_BYTES];
+    uint8_t user_id[USER_ID_BYTES];
+};
+
+static void check_downloads(struct vs_worker *worker)
+{
+    struct people *p = vs_container_of(worker, struct people, download_check);
+    struct download *d;
+    VS_LOCK_SCOPE(&p->lock);
+
+    worker->pause_ns = vs_list_empty(&p->downloads) ? VS_WORKER_NEVER : DOWNLOAD_CHECK_NS;
+    people_refresh_locked(p);
+    vs_list_each (d, &p->downloads, link) {
+        const struct user *user = users_find(&p->users, d->name);
+
+        if (user == NULL || memcmp(user->salt, d->user_id, USER_ID_BYTES) != 0)
+            (void)shutdown(d->socket, SHUT_RDWR);
+    }
+}
+
+void people_check_downloads(struct people *p, struct vs_exec *exec)
+{
+    if (p != NULL)
+        vs_worker_start_on(&p->download_check, exec, VS_WORKER_NEVER, VS_WORKER_NEVER,
+                           check_downloads);
+}
+
+bool people_begin_download(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    const char *name = http_req_query(q, "user");
+    const struct user *user;
+    struct download *d;
+    struct person who;
+
+    if (p == NULL)
+        return true;
+    people_find(q, &who);
+    if (!uses_link(p, q, &who))
+        name = who.name;
+    else if (name == NULL)
+        name = http_req_query(q, "by");
+    if (name == NULL) /* a link of the machine's administrator */
+        return true;
+    d = calloc(1, sizeof(*d));
+    if (d == NULL) {
+        http_reply_error(q, 503, "busy", "Too many concurrent reads; retry in a second.");
+        return false;
+    }
+    d->q = q;
+    d->socket = http_req_fd(q);
+    snprintf(d->name, sizeof(d->name), "%s", name);
+    VS_LOCK_SCOPE(&p->lock);
+    user = users_find(&p->users, name);
+    if (user != NULL)
+        memcpy(d->user_id, user->salt, USER_ID_BYTES);
+    vs_list_add_tail(&p->downloads, &d->link);
+    vs_worker_wake(&p->download_check, DOWNLOAD_CHECK_NS);
+    return true;
+}
+
+void people_end_download(struct http_req *q)
+{
+    struct people *p = ((struct web *)http_req_arg(q))->people;
+    struct download *d;
+
+    if (p == NULL)
+        return;
+    VS_LOCK_SCOPE(&p->lock);
+    vs_list_each (d, &p->downloads, link) {
+        if (d->q != q)
+            continue;
+        vs_list_del(&d->link);
+        free(d);
+        return;
+    }
 }
 
 /* ---- confirming the password ---- */

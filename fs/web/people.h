@@ -26,6 +26,7 @@
 #include "fs/web/caller.h"
 
 struct people;
+struct vs_exec;
 
 /* Demand sign-in by the users of this file, which is read again when it has changed. On
  * error `why` is a sentence; on success it says what to do if nobody can sign in yet, or is "". */
@@ -65,6 +66,14 @@ bool people_confirm(struct http_req *q);
 struct caller people_caller(struct http_req *q);
 /* The same, but the maker of a link if the request is for that link's file, also after sign-in. */
 struct caller people_caller_with_link(struct http_req *q);
+
+/* ---- downloads: responses that may take hours ---- */
+
+/* From now on, cut off a download when its user, or the maker of its link, is removed. */
+void people_check_downloads(struct people *p, struct vs_exec *exec);
+/* For `run`. False: the request was answered. */
+bool people_begin_download(struct http_req *q);
+http_req_fn people_end_download; /* for `end` */
 
 extern const struct http_route web_people_routes[];
 extern const unsigned web_people_routes_count;

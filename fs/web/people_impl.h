@@ -5,6 +5,7 @@
 #include "common/base/err.h"
 #include "common/os/exec.h"
 #include "common/os/text_file.h"
+#include "common/os/worker.h"
 #include "fs/web/attempts.h"
 #include "fs/web/film_link.h"
 #include "fs/web/link_list.h"
@@ -21,7 +22,8 @@ struct web;
 struct people {
     char *users_file;
     struct vs_exec *hasher; /* checks passwords; its thread starts at the first sign-in */
-    pthread_mutex_t lock;   /* guards the fields from here on */
+    struct vs_worker download_check;
+    pthread_mutex_t lock; /* guards the fields from here on */
     unsigned waiting;
     bool is_loaded;
     struct text_file_stamp seen; /* of the file when it was loaded */
@@ -34,6 +36,7 @@ struct people {
     bool cannot_save; /* sessions are only in memory */
     struct link_list links;
     struct attempts attempts;
+    struct vs_list downloads;
     struct sessions confirmations; /* their keys are the tokens; by the monotonic clock */
 };
 

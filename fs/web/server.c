@@ -187,6 +187,7 @@ int web_server_start(int listen_fd, char why[VS_WHY_BYTES])
     if (r < 0)
         return vs_explain(r, why, "cannot start threads: %s", vs_err_text(r));
     handles_start(&web.handles, web.exec);
+    people_check_downloads(web.people, web.exec);
     return http_server_start(&server, &http, why);
 }
 

@@ -400,7 +400,18 @@ static void archive_answer(struct web *w, struct http_req *q)
 
 WEB_RUN(usage)
 WEB_RUN(deletion)
-WEB_RUN(archive)
+
+static void archive_run(struct http_req *q)
+{
+    if (people_begin_download(q))
+        web_start(q, archive_answer);
+}
+
+static void archive_end(struct http_req *q)
+{
+    people_end_download(q);
+    tree_end(q);
+}
 
 const struct http_route web_tree_routes[] = {
     { .path = "/api/usage",
@@ -417,6 +428,6 @@ const struct http_route web_tree_routes[] = {
       .methods = HTTP_GET,
       .begin = people_who_watch,
       .run = archive_run,
-      .end = tree_end },
+      .end = archive_end },
 };
 const unsigned web_tree_routes_count = sizeof(web_tree_routes) / sizeof(web_tree_routes[0]);

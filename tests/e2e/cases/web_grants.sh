@@ -169,7 +169,24 @@ who=games
 # ---- a removed person, and a new one of that name ----
 
 who=stranger responds 200 GET "$linked" "$stream"
+truncate -s 1T "$MNT/Stock/endless"
+endless=$(get "/api/stream-link?path=Stock/endless" -X POST | jq -r .link)
+begin_download() { # WHO PATH: sets $download to a descriptor with the rest of it
+    exec {download}< <(curl -s --max-time "$PATIENCE_S" -b "$WORK/$1" "$url$2" || echo $? >"$WORK/exit-$1-${2:1:4}")
+    head -c 1 <&"$download" >/dev/null
+}
+downloads=()
+for request in "games /file?path=Stock/endless" "games /archive?path=Stock" "stranger $endless"; do
+    begin_download "${request% *}" "${request#* }"
+    downloads+=("$download")
+done
+begin_download man "/file?path=Stock/endless"
 sed -i '/^[a-z]* games\b/d' "$users"
+for cut in "${downloads[@]}"; do cat <&"$cut" >/dev/null; done
+equal "curl's exit codes: a partial transfer" "$(cat "$WORK"/exit-* | xargs)" '18 18 18'
+equal "what another user still gets" "$(head -c 64M <&"$download" | wc -c)" $((64 * MIB))
+exec {download}<&-
+rm "$MNT/Stock/endless"
 responds 401 GET /api/list "$linked" "$stream"
 add_person games
 responds 401 GET /api/list "$linked" "$stream"
