@@ -16,9 +16,9 @@
 #include "common/base/array.h"
 #include "common/base/err.h"
 #include "meta/model/name.h"
+#include "meta/model/trash_op.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/names/read.h"
-#include "meta/model/trash_op.h"
 #include <string.h>
 #include <sys/stat.h>
 

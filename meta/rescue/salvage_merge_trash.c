@@ -6,9 +6,9 @@
  * lost. */
 #include "common/base/err.h"
 #include "meta/model/trash_age.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_merge.h"
-#include "meta/model/trash_op.h"
 #include <sys/stat.h>
 
 /* One item of their trash. */

@@ -56,11 +56,11 @@ int mirror_records_add(struct meta_client *meta, struct vs_json *report)
     return r;
 }
 
-static bool is_below(const char *path, const char *folder)
+static bool is_below(const char *inner, const char *outer)
 {
-    const size_t len = strlen(folder);
+    const size_t len = strlen(outer);
 
-    return len == 0 || (strncmp(path, folder, len) == 0 && path[len] == '/');
+    return len == 0 || (strncmp(inner, outer, len) == 0 && inner[len] == '/');
 }
 
 static enum mirror_coverage coverage_by_folder(const char *folder, const char *path)

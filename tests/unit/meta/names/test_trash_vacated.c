@@ -7,10 +7,10 @@
 #include <cmocka.h>
 
 #include "meta/model/record.h"
+#include "meta/model/trash_op.h"
 #include "meta/model/trash_subtree.h"
 #include "meta/names/read.h"
 #include "tests/support/ns_fixture.h"
-#include "meta/model/trash_op.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,10 +7,10 @@
 #include <cmocka.h>
 
 #include "meta/model/node.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/read.h"
 #include "meta/rescue/salvage_impl.h"
 #include "tests/support/ns_fixture.h"
-#include "meta/model/trash_op.h"
 
 #include <stdio.h>
 #include <stdlib.h>

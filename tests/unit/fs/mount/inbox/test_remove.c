@@ -2,8 +2,8 @@
  */
 #include "fs/mount/inbox/inbox.h"
 #include "meta/client/trash_read.h"
-#include "tests/support/names_rig.h"
 #include "meta/model/trash_op.h"
+#include "tests/support/names_rig.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>

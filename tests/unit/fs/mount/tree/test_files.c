@@ -4,8 +4,8 @@
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/tree/files.h"
 #include "meta/model/trash.h"
-#include "tests/support/names_rig.h"
 #include "meta/model/trash_op.h"
+#include "tests/support/names_rig.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
