@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/os/free_space.h"
+#include "fs/admin/copy/trash.h"
 #include "fs/admin/mirror/mirror.h"
 #include <ctype.h>
 #include <dirent.h>
@@ -22,6 +23,7 @@
 #define DAY_S           86400
 #define RUN_NAME_BYTES  48
 #define NAMED_FILES_MAX 20
+#define CATCH_UPS_MAX   720 /* An hour, because each takes up to 5 s. */
 
 /* The kept files of some runs. */
 struct tally {
@@ -244,6 +246,20 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
     return 0;
 }
 
+/* What is not deleted after the last request waits for the next run. */
+static void expire_in_bucket(const struct mirror *m)
+{
+    const struct trash_request q = { .verb = TRASH_CATCH_UP,
+                                     .running_s = m->settings.witness.trusted.running_s };
+
+    for (unsigned n = 0; n < CATCH_UPS_MAX && !*m->source.is_stopped; n++) {
+        CLI_AUTO_JSON struct vs_json *response = copy_trash_ask(m->target.library.mount, &q);
+
+        if (vs_json_get(response, "is_collecting") == NULL)
+            return;
+    }
+}
+
 void mirror_expire(struct mirror *m)
 {
     const int64_t keep_s = m->settings.keep_s;
@@ -251,6 +267,8 @@ void mirror_expire(struct mirror *m)
     struct free_space space;
 
     VS_ASSERT(m->hold == NULL);
+    if (m->bucket != NULL && !m->is_dry_run)
+        expire_in_bucket(m);
     due.before_s = expiry_limit_s(m, mirror_longest_keep_s(keep_s));
     if (m->no_space > 0 && keep_s == 1) /* It includes the files of the last second. */
         due.before_s = INT64_MAX;

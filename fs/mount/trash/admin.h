@@ -17,5 +17,7 @@ int trash_admin_policy(struct plan *p, struct vs_json *response, char *why);
 
 int trash_admin_discard(struct plan *p);
 int trash_admin_expect(struct plan *p);
+/* The response has "is_collecting" if expired content is still being deleted. */
+int trash_admin_catch_up(struct plan *p, struct vs_json *response);
 
 #endif

@@ -21,6 +21,7 @@ enum trash_verb {
     TRASH_CLOCK = 9,        /* the present time is right, although the log has later ones */
     TRASH_EXPECT = 10,      /* a mirror is about to delete this file, as its source has */
     TRASH_UNDO_DAMAGE = 11, /* like UNDO, but only for the files of the alarm */
+    TRASH_CATCH_UP = 12,    /* expire as if the library had run for `running_s` in all */
 };
 
 struct trash_request {
@@ -32,6 +33,7 @@ struct trash_request {
     uint32_t is_dry_run; /* RESTORE, UNDO */
     union {
         int64_t since_s;   /* UNDO */
+        int64_t running_s; /* CATCH_UP */
         uint64_t first_id; /* RESTORE: see id_count */
         uint64_t inode;    /* DISCARD: what `path` must lead to; EXPECT: the file */
     };

@@ -312,7 +312,7 @@ static int request_check(const struct plan *p, char *why)
     const bool is_read = q->verb == TRASH_LIST || (is_setting && q->days < 0) ||
                          (q->verb <= TRASH_UNDO && q->is_dry_run);
 
-    if (q->verb < TRASH_LIST || q->verb > TRASH_EXPECT || q->since_ns >= VS_NS_PER_S ||
+    if (q->verb < TRASH_LIST || q->verb > TRASH_CATCH_UP || q->since_ns >= VS_NS_PER_S ||
         memchr(q->path, '\0', sizeof(q->path)) == NULL)
         return vs_explain(-EINVAL, why, "not a command for the trash");
     if (!is_read && q->verb >= TRASH_RELEASE && !p->who->is_admin)
@@ -348,6 +348,8 @@ static int run_verb(struct plan *p, struct vs_json *response, char *why)
         return trash_admin_discard(p);
     case TRASH_EXPECT:
         return trash_admin_expect(p);
+    case TRASH_CATCH_UP:
+        return trash_admin_catch_up(p, response);
     case TRASH_CLOCK:
         return trash_setup_redate(p->fs, true);
     default:

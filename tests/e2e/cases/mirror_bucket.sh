@@ -127,3 +127,28 @@ MNT=$home DATA=$home.data vs_remount
 mirror 0 .complete true "$home" "$bucket-2"
 equal "warnings" "$(cat "$WORK/warnings")" ''
 MNT=$home DATA=$home.data vs_umount
+
+[ -z "${S3_ENDPOINT:-}" ] || exit 0 # A real server refuses requests from another time.
+echo "== old versions expire by the running time of the source, not by a clock that jumps"
+stored_mib() {
+    du -sm --apparent-size "$CASE_DIR/s3" | cut -f 1
+}
+run_on_day() { # DAY_OF_THE_CLOCK DAYS_OF_RUNNING_TIME
+    set_clock $(($1 * 24)) $(($2 * 24))
+    s3_faults "{\"clock_s\": $(($1 * 86400))}"
+    with_clock mirror 0 .complete true "$home" "$bucket-3"
+}
+set_clock 0
+with_clock new_library "$home"
+make_bytes "$home/old" $((8 * MIB))
+touch -d 2020-02-02 "$home/old"
+mirror 0 .copied 1 "$home" "$bucket-3" "${access[@]}" --key-file "$WORK/other.key"
+rm "$home/old"
+mirror 0 .removed 1 "$home" "$bucket-3"
+before=$(stored_mib)
+run_on_day 29 29
+run_on_day 400 29
+at_least "MiB in the bucket after 29 days of running time" "$(stored_mib)" "$before"
+run_on_day 402 31
+at_least "MiB that have expired" $((before - $(stored_mib))) 6
+MNT=$home DATA=$home.data vs_umount

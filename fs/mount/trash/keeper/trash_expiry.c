@@ -21,6 +21,12 @@ void trash_expiry_init(struct trash_expiry *x, struct vsfs *fs, const _Atomic bo
                                 .reported_s = now_s };
 }
 
+static void raise_running_s(struct trash_expiry *x, int64_t now_s, int64_t running_s)
+{
+    if (now_s - x->running_from_s < running_s)
+        x->running_from_s = now_s - running_s;
+}
+
 /* Each mount counts on from the highest figure that it has seen, so no time counts twice. Without
  * a witness *ret is zeroed. */
 static int64_t read_running_s(struct trash_expiry *x, struct clock_witness *ret)
@@ -32,8 +38,7 @@ static int64_t read_running_s(struct trash_expiry *x, struct clock_witness *ret)
         *ret = (struct clock_witness){ .pending_wall_s = 0 };
     else if (r < 0)
         return r;
-    if (now_s - x->running_from_s < ret->trusted.running_s)
-        x->running_from_s = now_s - ret->trusted.running_s;
+    raise_running_s(x, now_s, ret->trusted.running_s);
     return now_s - x->running_from_s;
 }
 
@@ -42,6 +47,12 @@ int64_t trash_expiry_running_s(struct trash_expiry *x)
     struct clock_witness witness;
 
     return read_running_s(x, &witness);
+}
+
+void trash_expiry_catch_up(struct trash_expiry *x, int64_t running_s)
+{
+    raise_running_s(x, vs_uptime_s(), running_s);
+    x->postponed.for_s = 0;
 }
 
 /* ---- whether to send an entry ---- */

@@ -4,7 +4,7 @@
  * An entry wakes the disks, so an idle library gets one only if something is due. Failure: running
  * time that is not reported counts as a pause, and the trash keeps longer.
  *
- * Threads: one, but any for trash_expiry_running_s(). The functions block. */
+ * Threads: one at a time, but any for trash_expiry_running_s(). The functions block. */
 #ifndef VS_FS_MOUNT_TRASH_KEEPER_TRASH_EXPIRY_H
 #define VS_FS_MOUNT_TRASH_KEEPER_TRASH_EXPIRY_H
 
@@ -32,6 +32,9 @@ struct trash_expiry {
 
 void trash_expiry_init(struct trash_expiry *x, struct vsfs *fs, const _Atomic bool *is_stopping);
 void trash_expiry_run(struct trash_expiry *x, const struct trash_state *s);
+/* Raise the running time to `running_s`. A library that is mounted only for the runs of a mirror
+ * gets that of its source, where the user would have noticed a wrong clock. */
+void trash_expiry_catch_up(struct trash_expiry *x, int64_t running_s);
 /* Return for how long the library has been mounted in all, at least, or an error. */
 int64_t trash_expiry_running_s(struct trash_expiry *x);
 

@@ -50,6 +50,8 @@ struct trash_keeper {
     bool is_settling;               /* space of purged files may still arrive */
     uint64_t last_query;
     struct trash_yield yield;
+
+    pthread_mutex_t expiry_lock;
     struct trash_expiry expiry;
 
     pthread_mutex_t lock;  /* guards the rest */
@@ -363,6 +365,19 @@ int64_t trash_keeper_running_s(struct trash_keeper *k)
     return k != NULL ? trash_expiry_running_s(&k->expiry) : -ENODATA;
 }
 
+void trash_keeper_catch_up(struct trash_keeper *k, int64_t running_s)
+{
+    struct trash_state s;
+
+    if (k == NULL || !id_fence_is_open(k->fs->fence))
+        return;
+    if (examiner_run(k->examiner, EXAMINER_DUE) < 0 || trash_state_read(k->fs->meta, &s) < 0)
+        return;
+    VS_LOCK_SCOPE(&k->expiry_lock);
+    trash_expiry_catch_up(&k->expiry, running_s);
+    trash_expiry_run(&k->expiry, &s);
+}
+
 /* ---- replacements of videos ---- */
 
 /* Uploads that wait for space come first. */
@@ -398,7 +413,9 @@ static void keeper_tend(struct trash_keeper *k, struct trash_state *s)
         return;
     if (k->lacks_receiver)
         trash_report_note_shown(k->fs, s);
+    pthread_mutex_lock(&k->expiry_lock);
     trash_expiry_run(&k->expiry, s);
+    pthread_mutex_unlock(&k->expiry_lock);
     keeper_keep_reserve(k, s);
 }
 
@@ -507,6 +524,7 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
     trash_expiry_init(&k->expiry, fs, &k->is_stopping);
     pthread_mutex_init(&k->lock, NULL);
     pthread_mutex_init(&k->debt_lock, NULL);
+    pthread_mutex_init(&k->expiry_lock, NULL);
     *ret = k;
     vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);
     return 0;
@@ -525,6 +543,7 @@ void trash_keeper_free(struct trash_keeper *k)
     if (k == NULL)
         return;
     examiner_free(k->examiner);
+    pthread_mutex_destroy(&k->expiry_lock);
     pthread_mutex_destroy(&k->debt_lock);
     pthread_mutex_destroy(&k->lock);
     free(k);
