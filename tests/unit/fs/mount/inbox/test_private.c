@@ -1,4 +1,5 @@
 /* Rules of fs/mount/inbox/private.c and route.c: publishing opens no file to further users. */
+#include "fs/mount/inbox/card_rules.h"
 #include "fs/mount/inbox/parts.h"
 #include "tests/support/names_rig.h"
 #include <errno.h>
@@ -118,6 +119,7 @@ static void a_card_in_a_private_directory_stays_private(void **state)
     names_rig_advance(r, INBOX_PRIVATE_WAIT_S / 2);
     assert_int_equal(published_mode(r, card), 0);
     names_rig_advance(r, INBOX_PRIVATE_WAIT_S);
+    names_rig_advance(r, CARD_WAIT_S); /* The end of that wait may have renewed the card's. */
     assert_int_equal(library_mode(r, card), 0700);
     assert_int_equal(published_mode(r, card), 0644);
 }
