@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define COLLECT_WAIT_NS (5 * VS_NS_PER_S)
+#define CATCH_UP_WAIT_NS (5 * VS_NS_PER_S)
 
 static int change(struct vsfs *fs, struct ns_entry e, struct ns_answer *ret)
 {
@@ -238,8 +238,8 @@ int trash_admin_catch_up(struct plan *p, struct vs_json *response)
 {
     if (p->q->running_s < 0 || p->q->running_s > CLOCK_WITNESS_S_MAX / 2)
         return -EINVAL;
-    trash_keeper_catch_up(p->fs->trash, p->q->running_s);
-    if (p->fs->collect != NULL && collect_drain(p->fs->collect, COLLECT_WAIT_NS) == -ETIMEDOUT)
+    if (!trash_keeper_catch_up(p->fs->trash, p->q->running_s, CATCH_UP_WAIT_NS) ||
+        (p->fs->collect != NULL && collect_drain(p->fs->collect, CATCH_UP_WAIT_NS) == -ETIMEDOUT))
         vs_json_set_bool(response, "is_collecting", true);
     return 0;
 }

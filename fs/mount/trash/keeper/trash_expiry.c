@@ -52,7 +52,7 @@ int64_t trash_expiry_running_s(struct trash_expiry *x)
 void trash_expiry_catch_up(struct trash_expiry *x, int64_t running_s)
 {
     raise_running_s(x, vs_uptime_s(), running_s);
-    x->postponed.for_s = 0;
+    x->has_caught_up = true;
 }
 
 /* ---- whether to send an entry ---- */
@@ -111,7 +111,7 @@ static bool is_entry_due(struct trash_expiry *x, const struct trash_state *s,
     const bool is_set_back = witness->pending.running_s > 0 &&
                              clock_witness_setback_s(witness, now) > TRASH_CLOCK_MARGIN_S;
 
-    if (is_uptime_report_due(x, s) || is_set_back)
+    if (is_uptime_report_due(x, s) || is_set_back || x->has_caught_up)
         return true;
     if (s->next_seq != x->reported_seq && vs_uptime_s() - x->reported_s >= REPORT_STEP_S)
         return true;
@@ -170,6 +170,7 @@ void trash_expiry_run(struct trash_expiry *x, const struct trash_state *s)
     } while (!*x->is_stopping && trash_has_more(&answer));
     x->reported_s = vs_uptime_s();
     x->reported_seq = s->next_seq;
+    x->has_caught_up = false;
     if (trash_state_read(x->fs->meta, &after) < 0)
         return;
     if (after.days > 0 && is_expiry_due(x->fs, &after))

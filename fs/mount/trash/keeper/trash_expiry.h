@@ -4,7 +4,7 @@
  * An entry wakes the disks, so an idle library gets one only if something is due. Failure: running
  * time that is not reported counts as a pause, and the trash keeps longer.
  *
- * Threads: one at a time, but any for trash_expiry_running_s(). The functions block. */
+ * Threads: one, but any for trash_expiry_running_s(). The functions block. */
 #ifndef VS_FS_MOUNT_TRASH_KEEPER_TRASH_EXPIRY_H
 #define VS_FS_MOUNT_TRASH_KEEPER_TRASH_EXPIRY_H
 
@@ -28,6 +28,7 @@ struct trash_expiry {
         uint32_t days;
         int64_t asked_wall_s, for_s;
     } postponed;
+    bool has_caught_up; /* since the last entry */
 };
 
 void trash_expiry_init(struct trash_expiry *x, struct vsfs *fs, const _Atomic bool *is_stopping);

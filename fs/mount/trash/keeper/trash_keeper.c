@@ -19,18 +19,21 @@
 #include "meta/client/trash_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/model/record.h"
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#define GATHER_NS     (200 * VS_NS_PER_MS) /* replacements are judged together */
-#define RETRY_NS      (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
-#define POLL_NS       (20 * VS_NS_PER_MS)
-#define DEBT_POLL_NS  (200 * VS_NS_PER_MS)
-#define DEBT_ROUND_NS (5 * VS_NS_PER_S)
-#define PROOF_S       600 /* The proven time may lag so far while a write waits. */
+#define CATCH_UP_POLL_US 10000
+#define GATHER_NS        (200 * VS_NS_PER_MS) /* replacements are judged together */
+#define RETRY_NS         (2 * VS_NS_PER_S)    /* for a replacement that cannot be judged yet */
+#define POLL_NS          (20 * VS_NS_PER_MS)
+#define DEBT_POLL_NS     (200 * VS_NS_PER_MS)
+#define DEBT_ROUND_NS    (5 * VS_NS_PER_S)
+#define PROOF_S          600 /* The proven time may lag so far while a write waits. */
 /* Purged content is free once it is closed, collected, and punched out of the nodes' files. */
-#define SETTLE_NS     (3 * VS_NS_PER_S)
-#define COLLECT_NS    (60 * VS_NS_PER_S)
+#define SETTLE_NS        (3 * VS_NS_PER_S)
+#define COLLECT_NS       (60 * VS_NS_PER_S)
 
 #define RESERVES_PERCENT 10 /* the defaults of a node and of ext4 */
 
@@ -50,9 +53,8 @@ struct trash_keeper {
     bool is_settling;               /* space of purged files may still arrive */
     uint64_t last_query;
     struct trash_yield yield;
-
-    pthread_mutex_t expiry_lock;
     struct trash_expiry expiry;
+    _Atomic int64_t catch_up_s; /* any thread: the running time that a round is to report, or 0 */
 
     pthread_mutex_t lock;  /* guards the rest */
     int64_t due_ns;        /* of the next round */
@@ -365,17 +367,17 @@ int64_t trash_keeper_running_s(struct trash_keeper *k)
     return k != NULL ? trash_expiry_running_s(&k->expiry) : -ENODATA;
 }
 
-void trash_keeper_catch_up(struct trash_keeper *k, int64_t running_s)
+bool trash_keeper_catch_up(struct trash_keeper *k, int64_t running_s, int64_t wait_ns)
 {
-    struct trash_state s;
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + wait_ns;
 
-    if (k == NULL || !id_fence_is_open(k->fs->fence))
-        return;
-    if (examiner_run(k->examiner, EXAMINER_DUE) < 0 || trash_state_read(k->fs->meta, &s) < 0)
-        return;
-    VS_LOCK_SCOPE(&k->expiry_lock);
-    trash_expiry_catch_up(&k->expiry, running_s);
-    trash_expiry_run(&k->expiry, &s);
+    if (k == NULL)
+        return true;
+    k->catch_up_s = running_s;
+    schedule(k, 0);
+    while (k->catch_up_s != 0 && !k->is_stopping && vs_now_ns(&vs_clock_system) < until_ns)
+        usleep(CATCH_UP_POLL_US);
+    return k->catch_up_s == 0;
 }
 
 /* ---- replacements of videos ---- */
@@ -413,9 +415,7 @@ static void keeper_tend(struct trash_keeper *k, struct trash_state *s)
         return;
     if (k->lacks_receiver)
         trash_report_note_shown(k->fs, s);
-    pthread_mutex_lock(&k->expiry_lock);
     trash_expiry_run(&k->expiry, s);
-    pthread_mutex_unlock(&k->expiry_lock);
     keeper_keep_reserve(k, s);
 }
 
@@ -468,8 +468,16 @@ static void keeper_run(struct vs_worker *w)
     pthread_mutex_unlock(&k->lock);
     if (has_query)
         open_writers_respond(k->fs, &k->last_query);
-    if (is_due)
+    if (is_due) {
+        int64_t catch_up_s = k->catch_up_s;
+
+        if (catch_up_s > 0) {
+            trash_expiry_catch_up(&k->expiry, catch_up_s);
+            k->expiry_s = 0;
+        }
         keeper_round(k, is_refused);
+        (void)atomic_compare_exchange_strong(&k->catch_up_s, &catch_up_s, 0);
+    }
     VS_LOCK_SCOPE(&k->lock);
     vs_worker_wake(w, k->due_ns - vs_now_ns(&vs_clock_system));
 }
@@ -524,7 +532,6 @@ int trash_keeper_start(struct trash_keeper **ret, struct vsfs *fs)
     trash_expiry_init(&k->expiry, fs, &k->is_stopping);
     pthread_mutex_init(&k->lock, NULL);
     pthread_mutex_init(&k->debt_lock, NULL);
-    pthread_mutex_init(&k->expiry_lock, NULL);
     *ret = k;
     vs_worker_start(&k->worker, "vs-trash", 0, VS_WORKER_NEVER, keeper_run);
     return 0;
@@ -543,7 +550,6 @@ void trash_keeper_free(struct trash_keeper *k)
     if (k == NULL)
         return;
     examiner_free(k->examiner);
-    pthread_mutex_destroy(&k->expiry_lock);
     pthread_mutex_destroy(&k->debt_lock);
     pthread_mutex_destroy(&k->lock);
     free(k);

@@ -53,7 +53,7 @@ const char *trash_keeper_node_keeping_space(struct trash_keeper *k);
 
 /* See trash_expiry_running_s(). This blocks. */
 int64_t trash_keeper_running_s(struct trash_keeper *k);
-/* See trash_expiry_catch_up(). This blocks. */
-void trash_keeper_catch_up(struct trash_keeper *k, int64_t running_s);
+/* Run a round after trash_expiry_catch_up(). False: it has not finished within `wait_ns`. */
+bool trash_keeper_catch_up(struct trash_keeper *k, int64_t running_s, int64_t wait_ns);
 
 #endif
