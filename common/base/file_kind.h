@@ -29,10 +29,11 @@ enum file_kind {
 };
 
 enum file_trait {
-    FILE_PLAYABLE = 1, /* the web player opens it: a video, sound, or text subtitles */
-    FILE_UNLISTED = 2, /* the web interface does not list it */
-    FILE_SEGMENT = 4,  /* HLS and DASH recorders use this extension */
-    FILE_HEIF = 8,     /* a photo that few browsers decode */
+    FILE_PLAYABLE = 1,        /* the web player opens it: a video, sound, or text subtitles */
+    FILE_UNLISTED = 2,        /* the web interface does not list it */
+    FILE_SEGMENT = 4,         /* HLS and DASH recorders use this extension */
+    FILE_HEIF = 8,            /* a photo that few browsers decode */
+    FILE_ORIGINAL_PHOTO = 16, /* a camera's raw file or a scan, which is never artwork */
 };
 
 struct file_type {
@@ -48,6 +49,13 @@ const struct file_type *file_type_of(const char *name, size_t len);
 static inline enum file_kind file_kind_of(const char *name, size_t len)
 {
     return file_type_of(name, len)->kind;
+}
+
+static inline bool file_is_picture(const char *name, size_t len)
+{
+    const struct file_type *type = file_type_of(name, len);
+
+    return type->kind == FILE_KIND_IMAGE || (type->traits & FILE_ORIGINAL_PHOTO) != 0;
 }
 
 /* Return the length of the name without its extension. A leading dot starts no extension. */

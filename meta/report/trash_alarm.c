@@ -96,7 +96,7 @@ static bool is_draft_or_duplicate(const struct trash_held *h)
         return true;
     if (h->fate != TRASH_FATE_UNSETTLED || h->is_damaged)
         return false;
-    return h->was_replaced || (kind != FILE_KIND_VIDEO && kind != FILE_KIND_IMAGE);
+    return h->was_replaced || (kind != FILE_KIND_VIDEO && !file_is_picture(name, strlen(name)));
 }
 
 void trash_alarm_decide(struct trash_held *const *held, size_t count, struct trash_alarm *ret)

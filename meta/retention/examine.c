@@ -12,7 +12,7 @@ static bool is_media(const struct retention_file *f)
 
     if (f->format == RETENTION_FORMAT_VIDEO || f->format == RETENTION_FORMAT_PHOTO)
         return true;
-    return kind == FILE_KIND_VIDEO || kind == FILE_KIND_IMAGE;
+    return kind == FILE_KIND_VIDEO || file_is_picture(f->name, f->name_len);
 }
 
 static bool is_older(const struct retention_record *r, int64_t age_s)

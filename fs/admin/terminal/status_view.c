@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #define ROW_BYTES           8192
 #define PATH_COLUMNS_MAX    60 /* A longer path shifts only its own row. */
@@ -145,6 +146,8 @@ static void add_space(struct lines *l, const struct vs_json *space, uint64_t tra
 static void append_trash(struct row *r, const struct vs_json *trash)
 {
     const unsigned long long days = number(trash, "days");
+    const time_t oldest_s = (time_t)number(trash, "oldest_last_copy_s");
+    struct tm tm;
 
     append(r, "; trash ");
     append_size(r, number(trash, "bytes") + number(trash, "small_bytes"));
@@ -152,6 +155,9 @@ static void append_trash(struct row *r, const struct vs_json *trash)
         append(r, ", kept up to %llu day%s", days, plural(days));
     else
         append(r, ", turned off");
+    if (is_true(trash, "space_short") && gmtime_r(&oldest_s, &tm) != NULL)
+        append(r, "; space is short, and it reaches back to %d-%02d-%02d", tm.tm_year + 1900,
+               tm.tm_mon + 1, tm.tm_mday);
     if (number(trash, "held_files") > 0)
         append(r, "; %llu held", number(trash, "held_files"));
     if (number(trash, "held_bytes") > 0) {

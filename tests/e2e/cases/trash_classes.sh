@@ -74,18 +74,20 @@ echo "== damage under another name"
 mkdir damage
 for name in locked cut silent; do video damage/$name.mkv; done
 photo damage/photo.jpg
+printf 'II*\0%03000d' 0 >damage/raw.NEF
 old damage/*
 described
 make_bytes damage/locked.mkv.enc "$(stat -c %s damage/locked.mkv)"
 video damage/cut.mp4 -t 2
 ffmpeg -nostdin -v error -i "$sample" -vn -c:a pcm_s16le damage/silent.mov
 make_bytes damage/photo.jpg 3004
+printf %03004d 0 >damage/raw.NEF
 rm damage/*.mkv
 described
 run_hours 2
 equal "damage" "$(classes damage)" \
-    'cut.mkv:last_copy:shorter locked.mkv:last_copy:unreadable photo.jpg:last_copy:unreadable silent.mkv:last_copy:no_video'
-alarm_is '4 damaged_replacement damage'
+    'cut.mkv:last_copy:shorter locked.mkv:last_copy:unreadable photo.jpg:last_copy:unreadable raw.NEF:last_copy:unreadable silent.mkv:last_copy:no_video'
+alarm_is '5 damaged_replacement damage'
 trash release --damaged >/dev/null
 
 echo "== 100 old photos go within a month, with a restart, beside other deletions"
@@ -109,11 +111,11 @@ files=$(vs_status .trash.files)
 vs_refused '100 held files stayed' trash empty "$MNT/photos"
 vs_refused 'no file here is in the trash' trash empty "$MNT/wor"
 vs_refused 'not a path in' trash empty --mount "$MNT" ''
-trash empty --dry-run "$MNT/damage" | finds '^4 files would be deleted'
+trash empty --dry-run "$MNT/damage" | finds '^5 files would be deleted'
 status_is .trash.files "$files"
-trash empty "$MNT/damage" | finds '^4 files deleted for good'
+trash empty "$MNT/damage" | finds '^5 files deleted for good'
 vs_refused 'no file here is in the trash' trash empty "$MNT/damage"
-status_is .trash.files $((files - 4))
+status_is .trash.files $((files - 5))
 trash release --damaged >/dev/null
 rm photos/101.jpg
 run_hours 2

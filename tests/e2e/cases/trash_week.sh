@@ -54,6 +54,7 @@ at_least "clips that the recorder has pruned" $oldest 4
 rm "$MNT"/camera/*
 trash empty "$MNT/camera" >/dev/null
 await "$PATIENCE_S" status_is '.advice | test("pace is short, so 2 deleted files .* beginning in 7 days")' true
+reported vs status "$MNT" | finds "space is short, and it reaches back to $(date -u +%Y)-"
 
 echo "== while no report can be delivered"
 for _ in 1 2 3; do run_hours 72; done

@@ -14,16 +14,11 @@
 
 /* ---- formats ---- */
 
-static bool has_photo_name(const struct retention_file *f)
-{
-    return file_kind_of(f->name, f->name_len) == FILE_KIND_IMAGE;
-}
-
 /* A version has no description, but its record has the duration. A photo is read only if it has a
  * candidate. */
 static void describe_lost(struct vsfs *fs, const struct trash_record *t, struct retention_file *f)
 {
-    if (has_photo_name(f)) {
+    if (file_is_picture(f->name, f->name_len)) {
         f->format = RETENTION_FORMAT_PHOTO;
     } else if (t->duration_ms > 0) {
         f->format = RETENTION_FORMAT_VIDEO;

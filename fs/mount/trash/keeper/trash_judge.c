@@ -80,11 +80,13 @@ static bool begins_like_photo(const uint8_t start[PHOTO_START_BYTES])
     static const struct {
         size_t at, len;
         const char *magic;
-    } signatures[] = { { 0, 3, "\xff\xd8\xff" },
-                       { 0, 4, "\x89PNG" },
-                       { 0, 4, "GIF8" },
-                       { 8, 4, "WEBP" },
-                       { 4, 4, "ftyp" } };
+    } signatures[] = {
+        { 0, 3, "\xff\xd8\xff" }, { 0, 4, "\x89PNG" }, { 0, 4, "GIF8" },     { 8, 4, "WEBP" },
+        { 4, 4, "ftyp" },         { 0, 4, "II*\0" }, /* TIFF, on which most raw formats are based */
+        { 0, 4, "MM\0*" },        { 0, 4, "II+\0" },   { 0, 4, "MM\0+" },    { 0, 3, "IIR" },
+        { 0, 4, "MMOR" },         { 0, 4, "IIU\0" },   { 0, 8, "FUJIFILM" }, { 4, 4, "JXL " },
+        { 0, 2, "\xff\x0a" }
+    };
 
     for (size_t n = 0; n < sizeof(signatures) / sizeof(signatures[0]); n++)
         if (memcmp(start + signatures[n].at, signatures[n].magic, signatures[n].len) == 0)

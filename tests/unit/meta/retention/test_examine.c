@@ -114,6 +114,7 @@ static void a_video_or_photo_is_a_draft_only_if_an_intact_one_replaces_it(void *
     (void)state;
     assert_verdict(deleted(fresh), LAST_COPY, NONE, false);
     assert_verdict(deleted(sample_loss("a.jpg", OPAQUE, 60)), LAST_COPY, NONE, false);
+    assert_verdict(deleted(sample_loss("a.CR3", OPAQUE, 60)), LAST_COPY, NONE, false);
     assert_verdict(replaced(fresh, sample_arrival("a.mkv", VIDEO)), ROUTINE, NONE, false);
     assert_verdict(replaced(sample_loss("a.mkv", RETENTION_FORMAT_PENDING, 60),
                             sample_arrival("a.mkv", OPAQUE)),
