@@ -132,6 +132,17 @@ prepare() {
     [ -n "$existing" ] || [ "$owner" = root ] || install -d -o "$owner" -g "$owner" -- "$data"
 }
 
+# mirrors_in_turn DEST: print the unit of each enabled mirror that takes turns there, and a blank. It mounts DEST itself.
+mirrors_in_turn() {
+    for timer in /etc/systemd/system/timers.target.wants/vstack-mirror@*.timer; do
+        name=${timer##*@} name=${name%.timer}
+        conf=${settings%/*}/mirror-$name.conf
+        if grep -qsxF -- "DEST=$1" "$conf" && grep -q '^OPTIONS=.*--take-turns' "$conf"; then
+            printf 'vstack-mirror@%s.service ' "$name"
+        fi
+    done
+}
+
 case $action in
 prepare)
     owner=$3 data=$4
@@ -159,7 +170,9 @@ disk)
     # Only a line that names the library's unit is V-Stack's. findmnt escapes as \xNN, which the printf of coreutils decodes.
     grep -qsF -- "UUID=$2" /etc/fstab || exit 0
     target=$(findmnt --fstab -rnf -o TARGET -S "UUID=$2" -O x-systemd.before=vstackfs.service,nonoauto) || exit 0
-    printf 'SYSTEMD_WANTS=%s\n' "$(systemd-escape --path --suffix=mount -- "$(env printf '%b' "$target")")"
+    target=$(env printf '%b' "$target")
+    units=$(mirrors_in_turn "$target")
+    printf 'SYSTEMD_WANTS=%s\n' "${units:-$(systemd-escape --path --suffix=mount -- "$target")}"
     ;;
 *)
     echo "usage: $0 prepare UNIT OWNER DATA [OPTION...] | started UNIT DATA | disk UUID" >&2

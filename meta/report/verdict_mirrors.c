@@ -206,10 +206,11 @@ void verdict_describe_mirror(const struct verdict_facts *f, struct problem_list 
         0)
         what = folder[0] != '\0' ? "a part of the folder " : "a part of the library";
     age_s = (uint64_t)f->now_s > newest_s ? (uint64_t)f->now_s - newest_s : 0;
-    problem_add_consequence(
-        p, "The mirror in %s has %s%s as of %s ago%s%s", text_of(newest, "destination"), what,
-        folder, time_span_text(age_s, span), is_in_bucket(newest) ? "" : ", as ordinary files",
-        is_damaged(newest) ? ", but some of its copies are damaged" : "");
+    problem_add_consequence(p, "The mirror in %s has %s%s as of %s ago%s%s",
+                            text_of(newest, "destination"), what, folder,
+                            time_span_text(age_s, span),
+                            vs_json_get(newest, "encrypted") != NULL ? "" : ", as ordinary files",
+                            is_damaged(newest) ? ", but some of its copies are damaged" : "");
     if (f->lost_files > 0)
         problem_add_consequence(p, "It has %" PRIu64 " of the %" PRId64 " lost file%s%s",
                                 f->lost_files_mirrored, f->lost_files,

@@ -5,7 +5,7 @@
 #   nas_install NAME        a new system disk, for the disks of disks_lib.sh, which are /dev/disk/by-id/DISK there
 #   nas COMMAND...          as with anna's sudo
 #   nas_setup OPTION...     `vstackfs setup --yes`; the output is also in $WORK/out
-#   nas_dialog STEP...      `vstackfs setup` on a terminal (terminal.py); the same
+#   nas_dialog STEP...      `vstackfs setup $SETUP_OPTIONS` on a terminal (terminal.py); the same
 #   says REGEX              that output has it
 #
 # /case/password and /case/url are the files for the options. $WORK/posts gets the alerts.
@@ -63,8 +63,9 @@ nas_setup() {
 }
 
 nas_dialog() {
-    local rc=0
-    nas /case/terminal.py log=/case/out "$@" -- vstackfs setup >/dev/null || rc=$?
+    local rc=0 options
+    read -ra options <<<"${SETUP_OPTIONS:-}"
+    nas /case/terminal.py log=/case/out "$@" -- vstackfs setup "${options[@]}" >/dev/null || rc=$?
     cat "$WORK/out"
     return $rc
 }

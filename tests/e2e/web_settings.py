@@ -74,6 +74,11 @@ def mirror(b):
     b.click('dialog.form [value="5"]')
     confirm(b)
     shows(b, "#settings", "Every day at 05:00")
+    press(b, "#mirror-folders")
+    form_opens(b, "Choose the folders to back up")
+    b.click("dialog.form [type=checkbox]")
+    confirm(b)
+    shows(b, "#settings", "No backup.")
     press(b, "#mirror-run")
     shows(b, "#notice", "The mirror has started.")
 

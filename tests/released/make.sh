@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | folders | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | folders | locked | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -27,6 +27,7 @@
 # damaged.tar.xz is a data directory with a seal, two scrubs and the alarm for an overwritten video, and a mirror that has met the alarm.
 # grants.tar.xz is a data directory with grants, and in it a file of web users with a person.
 # folders.tar.xz is a data directory whose folders have settings, and a mirror of three of them.
+# locked.tar.xz is a disk with a mirror that is encrypted with ENCRYPTED_KEY.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
 # classes.tar.xz is a data directory whose trash has each class and a mass change; its manifest is the tree before the deletions.
@@ -228,6 +229,18 @@ make_grants() {
     printf 'unix games games\nperson games\n' >>"$DATA/web-users"
     rm -f "$DATA"/meta/reserve.*
     tar -C "$CASE_DIR" --sort=name --sparse -cf - grants | xz -9 >"$OUT/grants.tar.xz"
+}
+
+make_locked() {
+    vs_mount
+    mkdir "$MNT/Family" "$CASE_DIR/disk"
+    echo wedding >"$MNT/Family/wedding"
+    lines 1 2000 >"$MNT/Family/lines"
+    (umask 077 && echo "$ENCRYPTED_KEY" >"$CASE_DIR/key")
+    vs mirror --encrypt --key-file "$CASE_DIR/key" "$MNT" "$CASE_DIR/disk"
+    vs_umount
+    tar -C "$CASE_DIR" --sort=name --sparse -cf - disk | xz -9 >"$OUT/locked.tar.xz"
+    rm -r "$CASE_DIR/disk"
 }
 
 make_folders() {
@@ -531,7 +544,7 @@ make_classes() {
 }
 
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants folders crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants folders locked crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -79,9 +79,9 @@ int cli_time_machine_share(const char *mount, const char *folder);
 int cli_redundancy_change(const char *path, const char *form, bool has_yes);
 
 struct cli_restore {
-    const char *bucket;        /* the name of a mirror that was mounted for this, or NULL */
-    int64_t keep_s, overdue_s; /* for the next run, as in struct mirror */
-    struct vs_json **report;   /* With --json, it takes the result in place of standard output. */
+    const struct mirror_encrypted *encrypted; /* the mirror that was mounted for this, or NULL */
+    int64_t keep_s, overdue_s;                /* for the next run, as in struct mirror */
+    struct vs_json **report; /* With --json, it takes the result in place of standard output. */
 };
 
 /* Copy the files of the mirror a->rest[0] into the library a->rest[1]. Returns the exit code. */

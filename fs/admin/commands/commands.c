@@ -23,6 +23,7 @@
 const struct cli_command cli_commands[] = {
     { "setup", "[MOUNTPOINT]", cli_setup,
       "--disk --mirror --mirror-hour --encrypt --key-file --alert-url-file --user --password-file "
+      "--take-turns --plain --offsite --endpoint --credentials --region "
       "--data --dry-run --yes --address --name --no-mount --force",
       "set up this machine, or the first one of a cluster",
       "Lists the disks, asks, and shows its plan. It then formats the blank disks that you chose, "
@@ -95,15 +96,16 @@ const struct cli_command cli_commands[] = {
       "vstackfs export --move /mnt/videos /mnt/disk1 /mnt/disk2", .is_strict = true },
     { "mirror", "[SOURCE]... DEST", cli_mirror,
       "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --damaged --dry-run "
-      "--plain --endpoint --credentials --region --key-file --progress --yes --json",
+      "--encrypt --plain --prepare --take-turns --endpoint --credentials --region --key-file "
+      "--progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. Several sources keep their paths from the top of the library. Folders "
       "with the setting mirror=no are left out. DEST must be empty at first. Only the user who "
       "runs it can enter DEST. "
       "A copy stays while its file fails, or an alarm concerns it. "
-      "If DEST is s3://BUCKET/PREFIX, the copy is an encrypted library in that bucket; the first "
-      "run needs --endpoint, and prints a recovery sheet. "
+      "With --encrypt, or if DEST is s3://BUCKET/PREFIX, the copy is an encrypted library; the "
+      "first run prints a recovery sheet, and for a bucket needs --endpoint. "
       "A plain disk keeps old files in DEST/.vstackfs-mirror/kept, and a "
       "library in its trash. The exit status is 0 for a complete run, 3 if it has also replaced "
       "damaged copies, and otherwise 1.",

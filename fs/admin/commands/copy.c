@@ -282,7 +282,7 @@ static int copy_scanned(struct command *m)
     if (code == 0 && has_started && !a->only_damaged) {
         code = execute(m);
         if (code == 0 && c->left == 0 && c->is_restore)
-            code = mirror_record_restore(c, m->restore.bucket, m->restore.keep_s,
+            code = mirror_record_restore(c, m->restore.encrypted, m->restore.keep_s,
                                          m->restore.overdue_s);
     }
     code |= c->left > 0;

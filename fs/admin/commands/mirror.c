@@ -4,15 +4,17 @@
 #include "common/base/list.h"
 #include "common/base/time_span.h"
 #include "fs/admin/commands/cli.h"
-#include "fs/admin/mirror/mirror_bucket.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
+#include "fs/admin/standalone/mirror_turn.h"
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
-#define UPLOAD_BYTES_PER_S 5000000 /* for an estimate: 40 Mbit/s */
-#define PASSES_MAX         100
-#define TIME_S_MAX         (INT64_C(36500) * 86400)
+#define UPLOAD_BYTES_PER_S  5000000 /* for an estimate: 40 Mbit/s */
+#define ONLY_ENCRYPTED_TEXT "--key-file and --prepare need an encrypted mirror; see --encrypt"
+#define PASSES_MAX          100
+#define TIME_S_MAX          (INT64_C(36500) * 86400)
 
 struct command {
     struct mirror mirror;
@@ -25,11 +27,6 @@ struct command {
 static const char *const event_words[MIRROR_EVENTS] = { "failed",  "busy",    "foreign", "damaged",
                                                         "expired", "planned", "inexact" };
 static atomic_bool is_stopped;
-
-static bool is_bucket(const char *operand)
-{
-    return strncmp(operand, "s3://", strlen("s3://")) == 0;
-}
 
 static void stop(int signal_number)
 {
@@ -205,8 +202,9 @@ static int update(struct command *c, const struct cli_args *a)
     for (unsigned pass = 1;; pass++) {
         const uint64_t freed_before = m->removed + m->expired;
 
-        has_run = mirror_open(m, m->bucket != NULL ? MIRROR_BUCKET_MOUNT : c->destination) == 0;
-        if (has_run && pass == 1 && m->bucket != NULL)
+        has_run =
+            mirror_open(m, m->encrypted != NULL ? MIRROR_ENCRYPTED_MOUNT : c->destination) == 0;
+        if (has_run && pass == 1 && mirror_is_in_bucket(c->destination))
             announce_first_upload(m);
         code = has_run ? mirror_run(m) : 1;
         if (m->no_space == 0 || m->removed + m->expired == freed_before || pass == PASSES_MAX)
@@ -221,34 +219,53 @@ static int update(struct command *c, const struct cli_args *a)
     return end_command(c, a, code);
 }
 
-static int update_bucket(struct command *c, const struct cli_args *a)
+static int update_encrypted(struct command *c, const struct cli_args *a)
 {
-    struct mirror_bucket bucket;
-    int code = mirror_bucket_open(&bucket, a, c->destination, c->sources.top);
+    struct mirror_encrypted library;
+    int code = mirror_encrypted_open(&library, a, c->destination, c->sources.top);
 
-    c->mirror.bucket = bucket.name;
-    c->mirror.is_called_off = bucket.is_in_use;
-    if (code == 0) {
-        code = update(c, a);
-        mirror_bucket_report(&bucket);
-    } else {
+    c->mirror.encrypted = &library;
+    c->mirror.is_called_off = library.is_in_use;
+    if (code != 0) {
         record_outcome(c, false, code);
+    } else if (!a->prepare) {
+        code = update(c, a);
+        mirror_encrypted_report(&library);
     }
-    mirror_bucket_close(&bucket);
-    c->mirror.bucket = NULL;
+    mirror_encrypted_close(&library);
+    c->mirror.encrypted = NULL;
     return code;
 }
 
 static int update_folders(struct command *c, const struct cli_args *a)
 {
-    int code = mirror_sources_open(a->rest, (unsigned)a->rest_count - 1, c->destination,
-                                   is_bucket(c->destination), &c->sources);
+    const bool encrypts = mirror_wants_encryption(a, a->rest[0], c->destination);
+    int code = mirror_sources_open(a->rest, (unsigned)a->rest_count - 1, c->destination, encrypts,
+                                   &c->sources);
 
+    if (code == 0 && !encrypts && (a->key_file != NULL || a->prepare))
+        code = cli_fail("%s: " ONLY_ENCRYPTED_TEXT, c->destination);
     if (code == 0)
-        code = is_bucket(c->destination) ? update_bucket(c, a) : update(c, a);
+        code = encrypts ? update_encrypted(c, a) : update(c, a);
     else
         record_outcome(c, false, code);
     mirror_sources_close(&c->sources);
+    return code;
+}
+
+static int update_in_turn(struct command *c, const struct cli_args *a)
+{
+    struct mirror_turn turn = { .source = a->rest[0], .mount_point = c->destination };
+    int code = mirror_turn_begin(&turn);
+
+    if (code == MIRROR_TURN_ABSENT)
+        return 0;
+    if (code != 0) {
+        mirror_record_failure(a->rest[0], c->destination, "refused");
+        return code;
+    }
+    code = update_folders(c, a);
+    mirror_turn_end(&turn, code);
     return code;
 }
 
@@ -272,9 +289,10 @@ static int verify_alone(struct command *c, const struct cli_args *a)
 static int restore(struct command *c, const struct cli_args *a)
 {
     struct mirror *m = &c->mirror;
-    struct cli_restore options = {
-        .bucket = m->bucket, .keep_s = m->keep_s, .overdue_s = m->overdue_s, .report = &c->restore
-    };
+    struct cli_restore options = { .encrypted = m->encrypted,
+                                   .keep_s = m->keep_s,
+                                   .overdue_s = m->overdue_s,
+                                   .report = &c->restore };
     int code;
 
     if (m->is_keep_in_minutes && !m->is_confirmed) {
@@ -291,17 +309,17 @@ static int restore(struct command *c, const struct cli_args *a)
     return code;
 }
 
-static int restore_bucket(struct command *c, struct cli_args *a)
+static int restore_encrypted(struct command *c, struct cli_args *a)
 {
-    struct mirror_bucket bucket;
-    int code = mirror_bucket_open(&bucket, a, a->rest[0], a->rest[1]);
+    struct mirror_encrypted library;
+    int code = mirror_encrypted_open(&library, a, a->rest[0], a->rest[1]);
 
-    c->mirror.bucket = bucket.name;
-    a->rest[0] = MIRROR_BUCKET_MOUNT;
+    c->mirror.encrypted = &library;
+    a->rest[0] = MIRROR_ENCRYPTED_MOUNT;
     if (code == 0)
         code = restore(c, a);
-    mirror_bucket_close(&bucket);
-    c->mirror.bucket = NULL;
+    mirror_encrypted_close(&library);
+    c->mirror.encrypted = NULL;
     return code;
 }
 
@@ -311,12 +329,21 @@ static const char *usage_error(const struct cli_args *a)
     const char *mirror = a->rest[a->restore ? 0 : a->rest_count - 1];
     const bool has_address =
         a->bucket.endpoint != NULL || a->bucket.keys != NULL || a->bucket.region != NULL;
+    const bool is_encrypted = mirror_is_in_bucket(mirror) || mirror_disk_is_encrypted(mirror);
+    const bool updates = a->rest_count > 1 && !a->restore && !a->forget;
 
-    if (!is_bucket(mirror) && (has_address || a->key_file != NULL))
-        return "--endpoint, --credentials, --region and --key-file need a mirror in "
-               "s3://BUCKET/PREFIX";
-    if (is_bucket(mirror) && a->rest_count == 1)
-        return "a mirror in a bucket needs a directory of its library too";
+    if (!mirror_is_in_bucket(mirror) && has_address)
+        return "--endpoint, --credentials and --region need a mirror in s3://BUCKET/PREFIX";
+    if (!is_encrypted && !updates && a->key_file != NULL)
+        return ONLY_ENCRYPTED_TEXT;
+    if (is_encrypted && a->rest_count == 1)
+        return "an encrypted mirror needs a directory of its library too";
+    if (a->encrypt && a->plain)
+        return "give either --encrypt or --plain; nothing was changed";
+    if ((a->prepare || a->take_turns) && (!updates || a->dry_run))
+        return "--prepare and --take-turns are only for a run; nothing was changed";
+    if (a->take_turns && mirror_is_in_bucket(mirror))
+        return "--take-turns is only for a disk; nothing was changed";
     if (a->forget && (a->dry_run || a->restore))
         return "--forget does not go with --dry-run or --restore; nothing was changed";
     if (a->only_damaged && !a->restore)
@@ -336,6 +363,7 @@ int cli_mirror(struct cli_args *a)
                                      .is_dry_run = a->dry_run,
                                      .is_confirmed = a->yes,
                                      .may_decrypt = a->plain,
+                                     .takes_turns = a->take_turns,
                                      .is_first_pass = true,
                                      .sources = &c.sources,
                                      .bytes_per_s = a->bwlimit,
@@ -345,7 +373,7 @@ int cli_mirror(struct cli_args *a)
     char bucket[S3_PLACE_BYTES];
 
     c.destination = a->rest[a->rest_count - 1];
-    if (is_bucket(c.destination)) /* The library knows it by one name. */
+    if (mirror_is_in_bucket(c.destination)) /* The library knows it by one name. */
         c.destination = mirror_bucket_name(c.destination, bucket);
     if (a->overdue != NULL && strcmp(a->overdue, "never") == 0)
         m->overdue_s = MIRROR_NEVER;
@@ -363,6 +391,8 @@ int cli_mirror(struct cli_args *a)
     if (a->rest_count == 1)
         return verify_alone(&c, a);
     if (!a->restore)
-        return update_folders(&c, a);
-    return is_bucket(a->rest[0]) ? restore_bucket(&c, a) : restore(&c, a);
+        return a->take_turns ? update_in_turn(&c, a) : update_folders(&c, a);
+    if (mirror_is_in_bucket(a->rest[0]) || mirror_disk_is_encrypted(a->rest[0]))
+        return restore_encrypted(&c, a);
+    return restore(&c, a);
 }

@@ -41,21 +41,26 @@ static bool is_for_cluster(const struct cli_args *a)
 static bool has_standalone_option(const struct cli_args *a)
 {
     const bool has_mirror = a->mirror != NULL || a->mirror_hour != CLI_NOT_GIVEN;
+    const bool has_backup = has_mirror || a->offsite != NULL || a->take_turns || a->plain;
     const bool has_user = a->user != NULL || a->password_file != NULL;
 
-    return has_mirror || has_user || a->alert_url_file != NULL || a->dry_run;
+    return has_backup || has_user || a->alert_url_file != NULL || a->dry_run;
 }
 
 int cli_setup(struct cli_args *a)
 {
     struct disk_operands disks = { .purpose = "set up the cluster", .is_confirmed = a->yes };
     const struct setup_request request = request_of(a, 0);
+    const bool has_address =
+        a->bucket.endpoint != NULL || a->bucket.keys != NULL || a->bucket.region != NULL;
     char why[VS_WHY_BYTES];
     int code;
 
     if (!is_for_cluster(a) && (a->name != NULL || a->no_mount || a->force))
         return cli_fail(
             "--name, --no-mount and --force are only for a cluster; for that, give --address");
+    if (has_address && a->offsite == NULL)
+        return cli_fail("--endpoint, --credentials and --region need --offsite");
     if (!is_for_cluster(a))
         return standalone_setup(a);
     if (has_standalone_option(a))

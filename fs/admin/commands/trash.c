@@ -7,6 +7,7 @@
 #include "common/base/hex.h"
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/work_wait.h"
+#include "fs/admin/mirror/mirror_search.h"
 #include "fs/admin/support/moment.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -232,16 +233,42 @@ static int exit_code(const struct vs_json *j)
     return failed + held > 0 || vs_json_get(j, "history_begins_s") != NULL;
 }
 
+static bool is_in_library(const char *mount, const char *path)
+{
+    VS_AUTO_FD int root = open(mount, O_PATH | O_CLOEXEC);
+    struct stat st;
+
+    return root >= 0 && fstatat(root, path, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) == 0;
+}
+
+/* `response` is NULL if the request has failed. */
+static void name_backups(const char *mount, const struct trash_request *q,
+                         const struct vs_json *response)
+{
+    const bool is_unlisted = q->verb == TRASH_LIST && response != NULL &&
+                             vs_json_count(vs_json_get(response, "entries")) == 0;
+    const bool is_unrestored =
+        q->verb == TRASH_RESTORE && (response == NULL || cli_number(response, "changed") == 0);
+
+    if ((is_unlisted || is_unrestored) && !is_in_library(mount, q->path))
+        mirror_search_report(mount, q->path);
+}
+
 static int run(const struct cli_args *a, const char *path, struct trash_request *q)
 {
     CLI_AUTO_JSON struct vs_json *j = NULL;
     char mount[CLI_PATH_BYTES];
+    int code;
 
     q->is_dry_run = a->dry_run;
     if (a->dry_run && q->verb >= TRASH_RELEASE && q->days >= 0)
         return cli_fail("trash %s has no --dry-run; nothing was changed", a->subcommand);
-    if (!find_place(a, path, q, mount) || ask(mount, q, &j) != 0)
+    if (!find_place(a, path, q, mount))
         return 1;
+    code = ask(mount, q, &j);
+    name_backups(mount, q, j);
+    if (code != 0)
+        return code;
     if (q->verb == TRASH_POLICY && strcmp(cli_text(j, "policy"), "hold") == 0 &&
         cli_number(vs_json_get(j, "trash"), "days") == 0)
         (void)cli_fail(
@@ -367,14 +394,6 @@ static void print_permissions_remedy_of(const struct vs_json *change, const char
              vs_hex_bytes(hex, (uint8_t *)path, strlen(hex) / 2) < 0)
         return;
     print_permissions_command(cli_text(change, "since"), mount, path);
-}
-
-static bool is_in_library(const char *mount, const char *path)
-{
-    VS_AUTO_FD int root = open(mount, O_PATH | O_CLOEXEC);
-    struct stat st;
-
-    return root >= 0 && fstatat(root, path, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) == 0;
 }
 
 /* Returns the exit code. */

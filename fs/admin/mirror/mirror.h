@@ -69,8 +69,9 @@ struct mirror {
     bool is_keep_in_minutes; /* The user may have meant months. */
     bool is_first_pass;
     const struct mirror_sources *sources;
-    const char
-        *bucket; /* what the user calls a destination that was mounted for this run, or NULL */
+    const struct mirror_encrypted
+        *encrypted;   /* the library that was mounted for this run, or NULL */
+    bool takes_turns; /* with the other disks that have this flag */
     uint64_t bytes_per_s;
     int64_t keep_s, overdue_s; /* 0: as in the last run */
     void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
@@ -120,6 +121,8 @@ int mirror_forget(const char *source, const char *destination);
 const char *mirror_folder(const struct mirror *m);
 /* Return the name of the destination in the status. */
 const char *mirror_destination(const struct mirror *m);
+/* Report that an empty directory has had a mirror. Returns the exit code. */
+int mirror_fail_absent(const char *path);
 /* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
 

@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/xattr.h>
 
-#define SETTING_XATTR      "user.vstack.mirror"
 #define LEFT_OUT_BYTES_MAX 8192 /* of the paths in a record */
 
 /* ---- the operands ---- */
@@ -108,7 +107,8 @@ static bool has_setting_no(int dir)
 {
     char value[8] = "";
 
-    return fgetxattr(dir, SETTING_XATTR, value, sizeof(value) - 1) > 0 && strcmp(value, "no") == 0;
+    return fgetxattr(dir, MIRROR_SETTING_XATTR, value, sizeof(value) - 1) > 0 &&
+           strcmp(value, "no") == 0;
 }
 
 /* A directory that is left out stays as an empty one, whose copy has its settings. */

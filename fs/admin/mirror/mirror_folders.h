@@ -9,7 +9,8 @@
 
 #include "fs/admin/copy/copy.h"
 
-#define MIRROR_FOLDERS_MAX 64
+#define MIRROR_FOLDERS_MAX   64
+#define MIRROR_SETTING_XATTR "user.vstack.mirror"
 
 struct mirror;
 

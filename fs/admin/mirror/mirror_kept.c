@@ -23,7 +23,7 @@
 #define DAY_S           86400
 #define RUN_NAME_BYTES  48
 #define NAMED_FILES_MAX 20
-#define CATCH_UPS_MAX   720 /* An hour, because each takes up to 5 s. */
+#define CATCH_UPS_MAX   720 /* Each takes up to 10 s. */
 
 /* The kept files of some runs. */
 struct tally {
@@ -247,7 +247,7 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
 }
 
 /* What is not deleted after the last request waits for the next run. */
-static void expire_in_bucket(const struct mirror *m)
+static void expire_in_encrypted(const struct mirror *m)
 {
     const struct trash_request q = { .verb = TRASH_CATCH_UP,
                                      .running_s = m->settings.witness.trusted.running_s };
@@ -267,8 +267,8 @@ void mirror_expire(struct mirror *m)
     struct free_space space;
 
     VS_ASSERT(m->hold == NULL);
-    if (m->bucket != NULL && !m->is_dry_run)
-        expire_in_bucket(m);
+    if (m->encrypted != NULL && !m->is_dry_run)
+        expire_in_encrypted(m);
     due.before_s = expiry_limit_s(m, mirror_longest_keep_s(keep_s));
     if (m->no_space > 0 && keep_s == 1) /* It includes the files of the last second. */
         due.before_s = INT64_MAX;

@@ -8,6 +8,7 @@
 #include "common/base/rand.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -22,7 +23,7 @@ const char *mirror_folder(const struct mirror *m)
 
 const char *mirror_destination(const struct mirror *m)
 {
-    return m->bucket != NULL ? m->bucket : m->target.sources->path;
+    return m->encrypted != NULL ? m->encrypted->name : m->target.sources->path;
 }
 
 void mirror_check_hold(struct mirror *m)
@@ -42,6 +43,12 @@ void mirror_check_hold(struct mirror *m)
 
 /* ---- the pair ---- */
 
+int mirror_fail_absent(const char *path)
+{
+    return cli_fail(
+        "%s: the mirror is not there; mount its disk, or use --new to start another copy", path);
+}
+
 /* Give an empty destination an id. */
 static int pair_new(struct mirror *m, const struct vs_json *records)
 {
@@ -49,9 +56,7 @@ static int pair_new(struct mirror *m, const struct vs_json *records)
     uint8_t random[MIRROR_ID_BYTES / 2];
 
     if (!m->is_new && mirror_record_find(records, "destination", path) != NULL)
-        return cli_fail("%s: the mirror is not there; mount its disk, or use --new to start "
-                        "another copy",
-                        path);
+        return mirror_fail_absent(path);
     if (copy_scan(&m->target) != 0)
         return 1;
     for (const struct copy_entry *e = m->target.first; e != NULL; e = e->next)
@@ -113,7 +118,7 @@ static int confirm_plain_copies(const struct mirror *m, const char *identity)
         return 0;
     (void)cli_fail(
         "%s is encrypted, but its copies in %s would not be: whoever has that disk could "
-        "read them. To accept that, add --plain",
+        "read them. Add --encrypt; or to accept that, add --plain",
         m->source.library.mount, path);
     return m->is_dry_run ? 0 : cli_require_consent(m->is_confirmed);
 }

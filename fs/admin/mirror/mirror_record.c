@@ -6,6 +6,7 @@
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include "node/drive/smart.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -105,6 +106,12 @@ static void copy_number(const struct vs_json *from, const char *key, struct vs_j
         vs_json_set_u64(to, key, cli_number(from, key));
 }
 
+static void copy_text(const struct vs_json *from, const char *key, struct vs_json *to)
+{
+    if (vs_json_get_text(from, key) != NULL)
+        vs_json_set_text(to, key, vs_json_get_text(from, key));
+}
+
 static void copy_texts(const struct vs_json *from, const char *key, struct vs_json *to)
 {
     const struct vs_json *text = vs_json_first(vs_json_get(from, key));
@@ -132,6 +139,7 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
                                         "verified_s",
                                         "scrubbed_day",
                                         "inexact",
+                                        "takes_turns",
                                         "no_backup_bytes",
                                         "no_backup_unknown",
                                         "damaged" };
@@ -148,8 +156,8 @@ struct vs_json *mirror_record_new(const struct vs_json *old, const char *folder,
         copy_number(old, kept[i], j);
     for (size_t i = 0; i < sizeof(kept_lists) / sizeof(kept_lists[0]); i++)
         copy_texts(old, kept_lists[i], j);
-    if (vs_json_get_text(old, "disk") != NULL)
-        vs_json_set_text(j, "disk", vs_json_get_text(old, "disk"));
+    copy_text(old, "disk", j);
+    copy_text(old, "encrypted", j);
     return j;
 }
 
@@ -167,16 +175,19 @@ struct vs_json *mirror_record_copy(const struct vs_json *old)
 /* Disks that take turns have one path, so messages need another name. */
 static void name_disk(const struct mirror *m, struct vs_json *record)
 {
+    VS_AUTO_FD int fd = open(mirror_destination(m), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     char label[FSLABEL_MAX + 1] = "";
     struct device_identity device;
     struct smart_disk disk;
 
-    device_identify(m->root, &device);
+    if (fd < 0)
+        return;
+    device_identify(fd, &device);
     device.names[strcspn(device.names, " ")] = '\0';
     smart_disk_init(&disk, "", device.names);
     if (disk.serial[0] != '\0')
         vs_json_set_text(record, "disk", disk.serial);
-    else if (ioctl(m->root, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
+    else if (ioctl(fd, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
         vs_json_set_text(record, "disk", label);
 }
 
@@ -184,14 +195,20 @@ int mirror_record_begin(struct mirror *m, const struct vs_json *old)
 {
     struct vs_json *j =
         mirror_record_new(old, mirror_folder(m), m->mark.source, mirror_destination(m));
+    const bool is_on_disk = m->encrypted != NULL ? !mirror_is_in_bucket(m->encrypted->name)
+                                                 : m->target.library.status == NULL;
 
     m->record = j;
     mirror_record_folders(m, old);
-    if (m->target.library.status == NULL)
+    if (is_on_disk)
         name_disk(m, j);
+    if (m->encrypted != NULL)
+        vs_json_set_text(j, "encrypted", m->encrypted->id);
+    if (m->takes_turns)
+        vs_json_set_u64(j, "takes_turns", 1);
     m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
-    if (m->target.library.status ==
-        NULL) /* A library scrubs itself, and its reads may cost money. */
+    if (is_on_disk) /* A library that stays mounted scrubs itself, and a bucket's reads cost money.
+                     */
         m->share = mirror_share_after(cli_number(old, "scrubbed_day"), now_s() / DAY_S);
     vs_json_set_u64(j, "runs", m->mark.runs);
     vs_json_set_u64(j, "keep_s", (uint64_t)m->settings.keep_s);
@@ -338,8 +355,8 @@ int mirror_forget(const char *source, const char *destination)
     return 0;
 }
 
-int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep_s,
-                          int64_t overdue_s)
+int mirror_record_restore(const struct copy *c, const struct mirror_encrypted *encrypted,
+                          int64_t keep_s, int64_t overdue_s)
 {
     CLI_AUTO_JSON struct vs_json *records = mirror_records(c->library.mount), *j = NULL;
     const struct mirror_mark *mark = &c->sources->mark;
@@ -354,7 +371,9 @@ int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep
         return cli_fail("%s: cannot read the list of its mirrors", c->library.mount);
     is_own_mirror = strcmp(identity, mark->source) == 0 && mark->runs <= cli_number(old, "runs");
     j = mirror_record_new(old, restore_folder(c), identity,
-                          bucket != NULL ? bucket : c->sources->path);
+                          encrypted != NULL ? encrypted->name : c->sources->path);
+    if (encrypted != NULL)
+        vs_json_set_text(j, "encrypted", encrypted->id);
     if (!is_own_mirror)
         vs_json_set_u64(j, "restored_runs", mark->runs);
     if (mirror_settings_read(c->sources->fd, &settings) == 0) {

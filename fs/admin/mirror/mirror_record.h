@@ -7,6 +7,7 @@
 #include "fs/admin/copy/copy.h"
 
 struct mirror;
+struct mirror_encrypted;
 
 /* Whether `copy` has the type, size and modification time of `source`. */
 bool mirror_looks_equal(const struct stat *source, const struct stat *copy);
@@ -35,7 +36,7 @@ int mirror_record_share(struct mirror *m);
 int mirror_complete(struct mirror *m);
 /* After a restore, let the library's next run take the mirror over. The other arguments are as in
  * struct mirror, for that run. */
-int mirror_record_restore(const struct copy *c, const char *bucket, int64_t keep_s,
-                          int64_t overdue_s);
+int mirror_record_restore(const struct copy *c, const struct mirror_encrypted *encrypted,
+                          int64_t keep_s, int64_t overdue_s);
 
 #endif

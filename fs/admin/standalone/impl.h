@@ -12,12 +12,13 @@
 #include "fs/admin/standalone/standalone.h"
 #include "fs/admin/support/question.h"
 
-#define STANDALONE_GROUP      MACHINE_GROUP
-#define STANDALONE_WORD_BYTES 72
-#define MIRROR_SERVICE        "vstack-mirror@main"
-#define PAGE_ANY_ADDRESS      "0.0.0.0"
-#define ANSWER_NONE           "none"
-#define ANSWER_UNCHANGED      "unchanged"
+#define STANDALONE_GROUP       MACHINE_GROUP
+#define STANDALONE_WORD_BYTES  72
+#define MIRROR_SERVICE         "vstack-mirror@main"
+#define MIRROR_SETTINGS_FORMAT "SOURCE=%s\nDEST=%s\nOPTIONS=%s\n"
+#define PAGE_ANY_ADDRESS       "0.0.0.0"
+#define ANSWER_NONE            "none"
+#define ANSWER_UNCHANGED       "unchanged"
 
 /* The content of setup.conf (docs/FORMAT.md). "" means none. */
 struct answers {
@@ -34,6 +35,17 @@ struct secrets {
     char password[QUESTION_ANSWER_BYTES];
     char passphrase[QUESTION_ANSWER_BYTES];
     char alert_url[QUESTION_ANSWER_BYTES];
+};
+
+/* What a mirror would take from the library. */
+struct backup_survey {
+    struct top_folder {
+        char *name;
+        uint64_t bytes;
+        bool is_left_out; /* by the user's answer */
+    } * folders;
+    size_t count, cap;
+    uint64_t bytes; /* with the files at the top */
 };
 
 struct standalone {
@@ -54,7 +66,9 @@ struct standalone {
     uint64_t capacity_bytes;            /* of a new library */
     bool is_too_small;                  /* for the files that are on its disks */
     bool had_mirror;                    /* when this run began */
-    struct vs_json *former;             /* the record of the former machine, or NULL */
+    bool adds_turn;                     /* The former mirror's disk takes turns with the new one. */
+    struct backup_survey backup;
+    struct vs_json *former; /* the record of the former machine, or NULL */
     /* from that record, in place of an empty OPTIONS and SETUP_ADDED */
     char former_options[UNIT_VALUE_BYTES], former_added[UNIT_VALUE_BYTES];
     bool has_former_mirror; /* answers.mirror is from that record */
@@ -78,8 +92,8 @@ struct step {
 };
 
 extern const struct step step_library, step_accounts, step_nodes, step_group, step_defaults,
-    step_samba, step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin,
-    step_people, step_former;
+    step_samba, step_share, step_discovery, step_page, step_alerts, step_backup_folders,
+    step_mirror, step_offsite, step_jellyfin, step_people, step_former;
 
 /* ---- state.c ---- */
 
@@ -107,6 +121,8 @@ int mount_settings_save(struct standalone *s);
 
 int interview_disks(struct standalone *s);
 int interview_services(struct standalone *s);
+/* Ask which folders to back up, if the mirror's disk cannot hold all. */
+int interview_backup_folders(struct standalone *s);
 
 /* ---- found_library.c ---- */
 
@@ -163,6 +179,15 @@ bool page_needs_password(const struct standalone *s);
 bool page_find_url(const struct standalone *s, char ret[DISK_PATH_BYTES]);
 void page_print_fingerprint(const struct standalone *s);
 bool mirror_is_edited(const struct standalone *s);
+bool mirror_encrypts(const struct standalone *s);
+/* Return whether a new mirror would have plain copies of an encrypted library. */
+bool mirror_must_decrypt(const struct standalone *s);
+bool mirror_takes_turns(const struct standalone *s);
+/* Return whether step_mirror may have written these options. */
+bool mirror_options_are_own(const char *options);
+/* Find the key file of an encrypted library. */
+bool library_find_key_file(const struct standalone *s, char ret[DISK_PATH_BYTES]);
+int offsite_check_answer(struct standalone *s);
 bool alerts_file_has(const char *text);
 const char *alerts_url_file(char ret[MACHINE_PATH_BYTES]);
 /* Return whether the user has set up or removed the alerts in mount.conf. */

@@ -93,8 +93,9 @@ static int choose_mirror_disk(struct standalone *s)
 /* The mirror's disk of an interrupted run is still empty, and may get the other role now. */
 static int note_mirror(struct standalone *s)
 {
-    char *mirror = s->answers.mirror;
+    char *mirror = s->answers.mirror, former[DISK_PATH_BYTES];
 
+    memcpy(former, mirror, sizeof(former));
     for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
         if (d->role == DISK_FOR_MIRROR)
             snprintf(mirror, DISK_PATH_BYTES, "%s", host_disk_directory(d));
@@ -104,7 +105,12 @@ static int note_mirror(struct standalone *s)
     if (s->args->mirror_hour != CLI_NOT_GIVEN)
         s->answers.mirror_hour = (unsigned)s->args->mirror_hour;
     if (mirror[0] == '\0')
-        return 0;
+        return s->args->take_turns ? standalone_fail(s, "--take-turns needs --mirror") : 0;
+    if (s->has_library && former[0] != '\0' && strcmp(former, mirror) != 0)
+        s->adds_turn = s->args->take_turns ||
+                       (s->may_ask &&
+                        question_confirm(
+                            "Let this disk take turns with %s, instead of replacing it?", former));
     return standalone_check_path(s, mirror);
 }
 

@@ -73,7 +73,9 @@ static struct vs_json *describe_mirror(const struct standalone *s)
 
     vs_json_set_u64(mirror, "hour", s->answers.mirror_hour);
     vs_json_set_bool(mirror, "edited", mirror_is_edited(s));
-    vs_json_set_bool(mirror, "decrypts", standalone_data_has(s, "encrypted"));
+    vs_json_set_bool(mirror, "decrypts", mirror_must_decrypt(s));
+    vs_json_set_bool(mirror, "encrypted", mirror_encrypts(s));
+    vs_json_set_bool(mirror, "takes_turns", mirror_takes_turns(s));
     if (s->answers.mirror[0] == '\0')
         return mirror;
     vs_json_set_text(mirror, "path", s->answers.mirror);
@@ -175,7 +177,8 @@ int settings_run_mirror(char why[VS_WHY_BYTES])
 /* ---- alerts ---- */
 
 /* Send to `url`, or if that is NULL, to the present address. */
-static int send_notice(const struct standalone *s, const char *url, const char *sentence, char *why)
+static int send_notice(const struct standalone *s, const char *url, const char *event,
+                       const char *sentence, char *why)
 {
     CLI_AUTO_JSON struct vs_json *alert = vs_json_object();
     char path[MACHINE_PATH_BYTES], text[2 * VS_WHY_BYTES];
@@ -184,7 +187,7 @@ static int send_notice(const struct standalone *s, const char *url, const char *
     int r;
 
     snprintf(text, sizeof(text), "V-Stack %s:%s %s", s->host, s->mountpoint, sentence);
-    vs_json_set_text(alert, "event", "address");
+    vs_json_set_text(alert, "event", event);
     vs_json_set_text(alert, "host", s->host);
     vs_json_set_text(alert, "mountpoint", s->mountpoint);
     vs_json_set_text(alert, "text", text);
@@ -199,18 +202,35 @@ static int send_notice(const struct standalone *s, const char *url, const char *
     return r;
 }
 
+int settings_notify(const char *event, const char *sentence, char why[VS_WHY_BYTES])
+{
+    char path[MACHINE_PATH_BYTES];
+    struct standalone *s;
+    int r;
+
+    if (access(alerts_url_file(path), F_OK) < 0 || alert_url_file_is_none(path))
+        return 0;
+    s = standalone_new(&no_arguments);
+    if (s == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    r = send_notice(s, NULL, event, sentence, why);
+    standalone_free(s);
+    return r;
+}
+
 static int set_alert_url(struct standalone *s, const void *url)
 {
     char path[MACHINE_PATH_BYTES], error[VS_WHY_BYTES];
 
     if (alerts_are_customized(s))
         return standalone_fail(s, "the alerts were set by hand; change them in %s", s->mount_conf);
-    if (send_notice(s, url, "sends its alerts here from now on. This is a test.", error) < 0)
+    if (send_notice(s, url, "address", "sends its alerts here from now on. This is a test.",
+                    error) < 0)
         return standalone_fail(s, "the test was not delivered, so nothing was changed: %.900s",
                                error);
     /* An address is often changed because the previous one no longer works. */
     if (!alerts_file_has(url))
-        (void)send_notice(s, NULL,
+        (void)send_notice(s, NULL, "address",
                           "no longer sends its alerts here. If you did not change that in its web "
                           "page, somebody else has an administrator's password.",
                           error);

@@ -21,5 +21,7 @@ int settings_run_mirror(char why[VS_WHY_BYTES]);
 
 /* The address is saved only if it accepts a test. The previous one is notified. */
 int settings_set_alert_url(const char *url, char why[VS_WHY_BYTES]);
+/* Send a sentence about the library to that address, if there is one. */
+int settings_notify(const char *event, const char *sentence, char why[VS_WHY_BYTES]);
 
 #endif

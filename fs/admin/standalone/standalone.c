@@ -14,11 +14,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static const struct step *const steps[] = { &step_library, &step_accounts,  &step_nodes,
-                                            &step_group,   &step_defaults,  &step_samba,
-                                            &step_share,   &step_discovery, &step_page,
-                                            &step_alerts,  &step_mirror,    &step_jellyfin,
-                                            &step_people,  &step_former };
+static const struct step *const steps[] = {
+    &step_library, &step_accounts,  &step_nodes,  &step_group,  &step_defaults,       &step_samba,
+    &step_share,   &step_discovery, &step_page,   &step_alerts, &step_backup_folders, &step_mirror,
+    &step_offsite, &step_jellyfin,  &step_people, &step_former
+};
 #define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
 
 /* ---- checks ---- */
@@ -214,7 +214,8 @@ static int set_up(struct standalone *s)
 {
     bool is_due[STEP_COUNT];
 
-    if (check_settings(s) < 0 || check_data_directory(s) < 0 || check_mountpoint(s) < 0)
+    if (check_settings(s) < 0 || check_data_directory(s) < 0 || check_mountpoint(s) < 0 ||
+        offsite_check_answer(s) < 0)
         return cli_fail("%s", s->why);
     if (s->may_ask)
         puts("Nothing is changed until you confirm the plan.\n");
@@ -223,7 +224,7 @@ static int set_up(struct standalone *s)
         return cli_fail("%s", s->why);
     if (found_library_exists(s))
         return found_library_mount(s);
-    if (interview_disks(s) < 0 || interview_services(s) < 0)
+    if (interview_disks(s) < 0 || interview_backup_folders(s) < 0 || interview_services(s) < 0)
         return cli_fail("%s", s->why);
     if (!find_due_steps(s, is_due) && !disks_need_preparation(s->disks)) {
         puts("Everything is set up; nothing was changed.");

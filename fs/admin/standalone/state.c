@@ -84,6 +84,9 @@ void standalone_free(struct standalone *s)
         return;
     explicit_bzero(&s->secrets, sizeof(s->secrets));
     vs_json_free(s->former);
+    while (s->backup.count > 0)
+        free(s->backup.folders[--s->backup.count].name);
+    free(s->backup.folders);
     free(s->disks);
     free(s);
 }

@@ -233,7 +233,8 @@ static int mirror_write(struct standalone *s, const struct vs_json *mirror)
     snprintf(text, sizeof(text), "SOURCE=%s\nDEST=%s\nOPTIONS=%s\n", source,
              path_of(mirror, "dest"), options);
     machine_config_path(path, "mirror-%s.conf", name);
-    if (!is_of_setup || options[0] != '\0' || strcmp(source, path_of(s->former, "mountpoint")) != 0)
+    if (!is_of_setup || !mirror_options_are_own(options) ||
+        strcmp(source, path_of(s->former, "mountpoint")) != 0)
         r = file_create(s, path, text);
     snprintf(usual, sizeof(usual), "*-*-* %02lu:00",
              strtoul(former_word(s->former, "mirror_hour"), NULL, 10));

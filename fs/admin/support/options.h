@@ -33,6 +33,7 @@ struct cli_args {
     bool full_scan, set_aside, dry_run, move, keep_metadata;
     const char *keep, *overdue;
     uint64_t bwlimit;
+    bool prepare, take_turns;
     bool is_new, adopt, forget, plain, restore, only_damaged, permissions;
     const char *since;
     const char *scrub_window, *scrub_period;
@@ -44,7 +45,7 @@ struct cli_args {
     const char *name, *address, *disks[CLI_DISKS_MAX];
     unsigned disk_count;
     bool no_mount;
-    const char *mirror, *user, *password_file, *alert_url_file;
+    const char *mirror, *offsite, *user, *password_file, *alert_url_file;
     uint64_t mirror_hour; /* or CLI_NOT_GIVEN */
     const char *listen, *web_users, *web_tls, *web_hosts, *unix_user, *role, *at;
     bool insecure_lan, web_manage, end_all;

@@ -91,8 +91,15 @@ static bool has_same_text(const struct vs_json *a, const struct vs_json *b, cons
     return x != NULL && y != NULL && strcmp(x, y) == 0;
 }
 
-/* Disks that take turns at one path are one backup, which its newest disk stands for. Of equally
- * new ones, that is the first. */
+static bool take_turns(const struct vs_json *a, const struct vs_json *b)
+{
+    if (vs_json_get(a, "takes_turns") != NULL && vs_json_get(b, "takes_turns") != NULL)
+        return true;
+    return has_same_text(a, b, "destination");
+}
+
+/* Disks that take turns are one backup, which its newest disk stands for. Of equally new ones, that
+ * is the first. */
 static bool has_newer_disk(const struct vs_json *records, const struct vs_json *record)
 {
     bool is_before = true;
@@ -101,7 +108,7 @@ static bool has_newer_disk(const struct vs_json *records, const struct vs_json *
         const uint64_t theirs_s = completed_s_of(r), ours_s = completed_s_of(record);
 
         is_before &= r != record;
-        if (!has_same_text(r, record, "source") || !has_same_text(r, record, "destination") ||
+        if (!has_same_text(r, record, "source") || !take_turns(r, record) ||
             !mirror_records_have_same_folders(r, record))
             continue;
         if (theirs_s > ours_s || (theirs_s == ours_s && is_before))

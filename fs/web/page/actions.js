@@ -77,7 +77,7 @@ export function rename([entry]) {
 
 /** @param {string} path
  * @returns {Promise<Entry[]>} */
-async function foldersIn(path) {
+export async function foldersIn(path) {
   const folders = [];
   for (let offset = 0; offset !== undefined;) {
     const page = await ask(`/api/list?path=${encodePath(path)}&limit=50&offset=${offset}`);

@@ -1,5 +1,5 @@
 // The section of Settings with the folders that have settings of their own.
-import { folderBrowser } from "./actions.js";
+import { folderBrowser, foldersIn } from "./actions.js";
 import { heading } from "./activity.js";
 import { button, post, settingRow, settingRows, showForm } from "./forms.js";
 import { encodePath, readable } from "./path.js";
@@ -57,6 +57,25 @@ async function addFolder(folders) {
     chosen.push(folders.find((folder) => folder.inode === inode) ?? { inode, path });
   } });
   if (chosen.length) await editFolder(chosen[0]);
+}
+
+/** Ask which top folders the mirrors have. */
+export async function chooseBackupFolders() {
+  /** @type {{folders: Folder[]}} */
+  const { folders } = await ask("/api/folder-settings");
+  const rows = (await foldersIn("")).filter(({ path }) => path !== "inbox").map(({ path }) => {
+    const wasIncluded = !folders.some((folder) => folder.path === path && folder.mirror);
+    return { path, wasIncluded, box: make("input", { type: "checkbox", checked: wasIncluded }) };
+  });
+  await showForm({ title: "Choose the folders to back up", verb: "Save",
+    content: ["Choose those that you could not get again. The others get no backup, in any mirror.",
+      ...rows.map(({ path, box }) => make("label", { className: "inline" }, box, readable(path)))],
+    async submit() {
+      for (const { path, box } of rows.filter((row) => row.box.checked !== row.wasIncluded)) {
+        const { inode } = await ask(`/api/inode?path=${encodePath(path)}`);
+        await post(`/api/folder-settings?inode=${inode}&mirror=${box.checked ? "yes" : "no"}`);
+      }
+    } });
 }
 
 /** @param {Folder} folder

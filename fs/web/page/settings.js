@@ -3,12 +3,12 @@ import { accountSections } from "./accounts.js";
 import { heading } from "./activity.js";
 import { ago } from "./answers.js";
 import { chooseDisk } from "./disk-choice.js";
-import { foldersSection } from "./folders.js";
+import { chooseBackupFolders, foldersSection } from "./folders.js";
 import { announce, button, byId, messageOf, post, settingRow, settingRows, showForm } from "./forms.js";
 import { peopleSection } from "./people.js";
 import { ask, bytes, make } from "./text.js";
 
-/** @typedef {{hour: number, edited: boolean, decrypts: boolean, path?: string, running?: boolean, failed?: boolean,
+/** @typedef {{hour: number, edited: boolean, decrypts: boolean, encrypted: boolean, takes_turns: boolean, path?: string, running?: boolean, failed?: boolean,
  *   total_bytes?: number, used_bytes?: number, model?: string, serial?: string}} Mirror */
 /** @typedef {{edited: boolean, origin?: string}} Alerts */
 /** @typedef {import("./accounts.js").User & {manages?: boolean}} Viewer */
@@ -54,14 +54,18 @@ function lastRunText({ running, failed }, completedS) {
 }
 
 /** @param {Mirror} mirror
- * @param {{destination: string, completed_s?: number}[]} records */
-function mirrorRows(mirror, records) {
+ * @param {{destination: string, completed_s?: number}[]} records
+ * @param {number} libraryBytes */
+function mirrorRows(mirror, records, libraryBytes) {
   const { path, edited, total_bytes: total, used_bytes: used = 0 } = mirror;
   const changeDisk = edited ? null : actionButton("mirror-disk", path ? "Change…" : "Choose…", () => changeMirrorDisk(mirror));
   if (!path) return [settingRow("Disk", "Not set", records.length ? "Storage shows the mirrors that were set up by hand." : "Your videos have no second copy.", changeDisk)];
+  const unmounted = mirror.takes_turns ? "It takes turns with another, and is mounted only for its runs." : "It is not mounted.";
   return [
     settingRow("Disk", [mirror.model, mirror.serial].filter(Boolean).join(", ") || path,
-      total ? `${bytes(used)} of ${bytes(total)} used, at ${path}` : "It is not mounted.", changeDisk),
+      total ? `${bytes(used)} of ${bytes(total)} used, at ${path}` : unmounted, changeDisk),
+    settingRow("Folders", total && libraryBytes > total ? "This disk cannot hold everything" : "All but those with “No backup”",
+      `The library has ${bytes(libraryBytes)}.`, actionButton("mirror-folders", "Choose…", chooseBackupFolders)),
     settingRow("Schedule", edited ? "Set by hand, on the server" : `Every day at ${clockTime(mirror.hour)}`,
       lastRunText(mirror, records.find((record) => record.destination === path)?.completed_s),
       actionButton("mirror-run", "Run now", () => post("/api/mirror?action=run").then(() => announce("The mirror has started."))),
@@ -97,10 +101,10 @@ async function machineSections() {
   /** @type {{mirror?: Mirror, alerts?: Alerts}} */
   const { mirror, alerts } = await ask("/api/settings");
   if (!mirror || !alerts) return [note("The mirror and the alerts can be set here for the library that “vstackfs setup” manages.")];
-  const { mirrors = [] } = await ask("/api/live");
+  const { mirrors = [], logical_bytes: libraryBytes = 0 } = await ask("/api/live");
   clearTimeout(refreshTimer);
   if (mirror.running) refreshTimer = setTimeout(() => view.hidden || load(), RUNNING_REFRESH_MS);
-  return [heading("Mirror", "A second copy, as ordinary files"), settingRows(...mirrorRows(mirror, mirrors)),
+  return [heading("Mirror", mirror.encrypted ? "A second copy, encrypted" : "A second copy, as ordinary files"), settingRows(...mirrorRows(mirror, mirrors, libraryBytes)),
     heading("Alerts", "When a disk fails, space runs low or the mirror is overdue"), settingRows(alertRow(alerts))];
 }
 

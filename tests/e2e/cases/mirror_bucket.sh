@@ -27,7 +27,7 @@ echo other >"$home/Movies/movie"
 
 echo "== the first run starts when the key has been typed back"
 vs_refused 'a script gives --key-file' mirror "$home/Family" "$bucket" "${access[@]}"
-refute terminal see=sheet: $'key=a\n' see=sheet: $'key=b\n' see=sheet: $'key=c\n' 'see=nothing was uploaded' -- \
+refute terminal see=sheet: $'key=a\n' see=sheet: $'key=b\n' see=sheet: $'key=c\n' 'see=nothing was copied' -- \
     "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}"
 equal "data directories" "$(find "$home.data/mirrors" -name data)" ''
 python3 - "$WORK/sheet" "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}" <<'END'
@@ -146,9 +146,10 @@ mirror 0 .copied 1 "$home" "$bucket-3" "${access[@]}" --key-file "$WORK/other.ke
 rm "$home/old"
 mirror 0 .removed 1 "$home" "$bucket-3"
 before=$(stored_mib)
+run_on_day 1 1
 run_on_day 29 29
 run_on_day 400 29
 at_least "MiB in the bucket after 29 days of running time" "$(stored_mib)" "$before"
-run_on_day 402 31
+run_on_day 403 32
 at_least "MiB that have expired" $((before - $(stored_mib))) 6
 MNT=$home DATA=$home.data vs_umount

@@ -65,6 +65,20 @@ absent "$usb/Family/deleted"
 rm "$usb"/{blocked,taken}
 mirror 0 '[.copied, .renamed]' '[0,2]' "$MNT" "$usb"
 
+echo "== the trash names the backup of a file that it no longer has"
+rm -r "$MNT/blocked"
+trash empty >/dev/null
+for path in blocked/moved Family/deleted; do
+    vs_refused "mirror $usb on the disk RED has it" trash restore "$MNT/$path"
+    "$VSTACKFS" trash ls "$MNT/$path" 2>&1 | grep 'cp -ai' | bash -e
+done
+equal "what came back" "$(cat "$MNT"/{blocked/moved,Family/deleted} | xargs)" 'Family/moved Family/deleted'
+for path in never taken; do equal "advice for $path" "$("$VSTACKFS" trash ls "$MNT/$path" 2>&1 >/dev/null)" ''; done
+umount "$usb"
+"$VSTACKFS" trash ls "$MNT/never" 2>&1 | finds 'on the disk RED may have it. Mount'
+plug RED
+mirror 0 .complete true "$MNT" "$usb"
+
 echo "== holes are not read"
 echo start >"$MNT/image"
 echo middle | dd of="$MNT/image" bs=1M seek=40 conv=notrunc status=none

@@ -51,4 +51,5 @@ exists "$WORK/posts"
 nas systemctl start vstack-mirror@main # This waits for a first run that has only begun.
 nas_smb videos 'put /case/video video'
 nas systemctl start vstack-mirror@main
-nas cmp /case/video /mnt/mirror/video
+nas vstackfs mirror --verify --json /mnt/videos /mnt/mirror | jq -e '.verified == 1 and .copied == 0'
+nas test -e /mnt/mirror/.vstackfs-mirror/encrypted

@@ -27,7 +27,7 @@ exits 1 nas_dialog 'see=library [1-6]' 'key=\n' see=Encrypt 'key=\n' see=alerts 
 equal "settings and disks" "$(nas_settings; changes_of a)" "$before"
 
 echo "== the dialog"
-nas_dialog 'see=library [1-6]' 'key=1-7\n' 'see=library [1-6]' 'key=1-3, 4 5\n' 'see=[6]' 'key=5\n' 'see=[6]' 'key=\n' \
+SETUP_OPTIONS=--plain nas_dialog 'see=library [1-6]' 'key=1-7\n' 'see=library [1-6]' 'key=1-3, 4 5\n' 'see=[6]' 'key=5\n' 'see=[6]' 'key=\n' \
     see=Encrypt 'key=y\n' 'see=New passphrase' 'key=open sesame\n' see=more 'key=open sesame\n' \
     see=alerts 'key=my-topic\n' see=alerts "key=$(<"$WORK/url")\n" \
     see=password 'key=short\n' see=more 'key=short\n' 'see=New password' "key=$PASSWORD\n" see=more "key=$PASSWORD\n" \
@@ -121,7 +121,7 @@ nas mkdir /mnt/disk1/beside
 refused 'has a node' --mirror /mnt/disk1/beside
 nas rmdir /mnt/disk1/beside
 refused 'a V-Stack mirror' --disk /mnt/mirror
-nas_setup --disk /dev/disk/by-id/g --mirror /dev/disk/by-id/h
+nas_setup --plain --disk /dev/disk/by-id/g --mirror /dev/disk/by-id/h
 says '/mnt/mirror is no longer updated'
 nas systemctl start vstack-mirror@main
 equal library "$(nas_status '"\(.nodes | length) \(.mirrors | length)"')" '6 1'

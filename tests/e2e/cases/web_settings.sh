@@ -16,6 +16,7 @@ nas systemctl set-environment VSTACK_TEST_DISKS="$VSTACK_TEST_DISKS"
 nas cp /case/bin/udevadm /usr/sbin
 nas_setup --disk=/dev/disk/by-id/{a,b,c,d,e} --user anna --password-file /case/password --alert-url-file /case/url
 nas cp /case/video /mnt/videos
+nas mkdir /mnt/videos/Movies
 nas sh -ec 'systemctl stop vstackfs; rm -r /mnt/disk3/*; touch /mnt/disk3/dead; systemctl start vstackfs'
 
 read -r init < <(find "$CGROUPS/nas" -path '*/init.scope/cgroup.procs' -exec cat {} + | sort -n)
@@ -24,6 +25,7 @@ nsenter --target "$init" --net python3 "$ROOT/tests/e2e/web_settings.py" https:/
 equal "the library" "$(nas_status '"\(.state) \(.tolerates.disks) \(.nodes[2].path)"')" 'ok 2 /mnt/disk6'
 nas findmnt --fstab /mnt/disk6
 nas cmp /case/video /mnt/mirror/video
+nas vstackfs folder --json /mnt/videos/Movies | finds '"mirror".*"no"'
 nas systemctl show -P TimersCalendar vstack-mirror@main.timer | finds 05:00:00
 equal "the last alerts" "$(jq -r 'select(tostring | test("alerts here|test")) | .path' "$WORK/posts" | tail -n 3 | xargs)" '/another /secret-topic /another'
 equal "the used disk" "$(changes_of used)" "$untouched"

@@ -1,0 +1,308 @@
+/* mirror_encrypted: see the header. */
+#include "fs/admin/mirror/mirror_encrypted.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/base/sha.h"
+#include "common/os/child.h"
+#include "common/os/text_file.h"
+#include "fs/mount/point/mount_point.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#define POLL_US       20000
+#define LOG_BYTES_MAX (1u << 20)
+#define WORDS_MAX     20
+#define TRASH_DAYS    "days=30"
+
+/* ---- what this machine knows of it ---- */
+
+/* Only root may have made it, because it names the key file and the credentials. */
+static int make_directory(const char *path)
+{
+    struct stat st;
+
+    if ((mkdir(path, 0700) < 0 && errno != EEXIST) || lstat(path, &st) < 0)
+        return cli_fail("%s: %s", path, strerror(errno));
+    if (!S_ISDIR(st.st_mode) || st.st_uid != 0 || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0)
+        return cli_fail("%s: it must be a directory that only root can change", path);
+    return 0;
+}
+
+static int open_directory(struct mirror_encrypted *e, const char *mount)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(mount);
+    const char *data;
+    size_t len;
+
+    data = vs_json_get_text(status, "data");
+    if (data == NULL)
+        return cli_fail("%s: the library does not respond; see vstackfs status", mount);
+    len = (size_t)snprintf(e->directory, sizeof(e->directory), "%.4000s/mirrors", data);
+    if (make_directory(e->directory) != 0)
+        return 1;
+    snprintf(e->directory + len, sizeof(e->directory) - len, "/%s", e->id);
+    if (make_directory(e->directory) != 0)
+        return 1;
+    snprintf(e->data, sizeof(e->data), "%s/data", e->directory);
+    e->lock = open(e->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (e->lock < 0)
+        return cli_fail("%s: %s", e->directory, strerror(errno));
+    e->is_in_use = flock(e->lock, LOCK_EX | LOCK_NB) < 0;
+    return e->is_in_use ? cli_fail("%s: another run is using it", e->name) : 0;
+}
+
+static const char *path_of(const struct mirror_encrypted *e, const char *name,
+                           char ret[MIRROR_ENCRYPTED_PATH_BYTES])
+{
+    snprintf(ret, MIRROR_ENCRYPTED_PATH_BYTES, "%s/%.32s", e->directory, name);
+    return ret;
+}
+
+/* Another endpoint would become a second node of the same library. */
+static int find_place(struct mirror_encrypted *e)
+{
+    const struct s3_place_options *given = &e->args->bucket;
+    const bool has_options =
+        given->endpoint != NULL || given->keys != NULL || given->region != NULL;
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    VS_AUTO_FREE char *known = NULL;
+    size_t len;
+    const int r = text_file_load(path_of(e, "place", path), sizeof(e->place) - 1, &known, &len);
+
+    if (r < 0 && r != -ENOENT)
+        return cli_fail("%s: %s", path, strerror(-r));
+    e->is_known = r == 0;
+    if (!mirror_is_in_bucket(e->name))
+        return 0;
+    if (e->is_known && !has_options) {
+        memcpy(e->place, known, len + 1);
+        return 0;
+    }
+    if (!cli_bucket(e->args, e->name, e->place))
+        return 1;
+    if (e->is_known && !s3_place_same(e->place, known))
+        return cli_fail("%s: this library has a mirror of that name at another endpoint; choose "
+                        "another prefix",
+                        e->name);
+    return 0;
+}
+
+static int save_place(const struct mirror_encrypted *e)
+{
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    const int r = text_file_save(path_of(e, "place", path), e->place, 0600);
+
+    return r < 0 ? cli_fail("%s: %s", path, strerror(-r)) : 0;
+}
+
+/* ---- other commands of this program ---- */
+
+/* Its output goes to the log. It is in its own session, so that Ctrl-C lets the run end in order,
+ * and gets SIGTERM when this process exits. Returns the exit code. */
+static int start_command(const struct mirror_encrypted *e, const char *const *words, pid_t *ret)
+{
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    VS_AUTO_FREE char *self = realpath("/proc/self/exe", NULL);
+    VS_AUTO_FD int log =
+        open(path_of(e, "log", path), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    const char *argv[WORDS_MAX] = { "setpriv", "--pdeathsig", "TERM", self };
+    const struct vs_spawn spawn = { .program = argv[0],
+                                    .argv = argv,
+                                    .env = environ,
+                                    .fds = { { VS_CHILD_NULL, 0 }, { log, 1 }, { log, 2 } },
+                                    .fd_count = 3,
+                                    .searches_path = true,
+                                    .is_detached = true };
+    int r = self == NULL || log < 0 ? -errno : 0;
+
+    for (unsigned i = 4; *words != NULL && i < WORDS_MAX - 1; i++)
+        argv[i] = *words++;
+    if (r == 0)
+        r = vs_child_spawn(&spawn, ret);
+    return r < 0 ? cli_fail("%s: cannot start its library: %s", e->name, strerror(-r)) : 0;
+}
+
+static void clear_log(const struct mirror_encrypted *e)
+{
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+
+    (void)unlink(path_of(e, "log", path));
+}
+
+static int fail_with_log(const struct mirror_encrypted *e, const char *what)
+{
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    VS_AUTO_FREE char *text = NULL;
+    size_t len;
+
+    if (text_file_load(path_of(e, "log", path), LOG_BYTES_MAX, &text, &len) == 0)
+        fputs(text, stderr);
+    return cli_fail("%s: %s", e->name, what);
+}
+
+static bool run_command(const struct mirror_encrypted *e, const char *const *words)
+{
+    pid_t pid;
+
+    return start_command(e, words, &pid) == 0 && vs_child_wait(pid) == 0;
+}
+
+/* ---- the mount ---- */
+
+/* Other commands, which look for the machine's only mount, then do not see this one. */
+static int enter_namespace(const struct mirror_encrypted *e)
+{
+    if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) < 0)
+        return cli_fail("%s: cannot mount its library privately: %s", e->name, strerror(errno));
+    return make_directory(MIRROR_ENCRYPTED_MOUNT);
+}
+
+/* The mount has timeouts for the bucket, and exits if it cannot start. */
+static bool await_mount(struct mirror_encrypted *e)
+{
+    while (!mount_point_is_ours(MIRROR_ENCRYPTED_MOUNT)) {
+        if (waitpid(e->mount, NULL, WNOHANG) != 0) {
+            e->mount = 0;
+            return false;
+        }
+        usleep(POLL_US);
+    }
+    return true;
+}
+
+static int mount_library(struct mirror_encrypted *e, bool is_new)
+{
+    const bool only_reads = e->args->restore || e->args->dry_run;
+    const bool is_new_bucket = is_new && mirror_is_in_bucket(e->name);
+    const char *const words[] = { "mount",
+                                  "-f",
+                                  is_new ? "--encrypt" : "--existing",
+                                  "-o",
+                                  only_reads ? "ro" : "rw",
+                                  "--key-file",
+                                  e->key_file,
+                                  "--data",
+                                  e->data,
+                                  "--disk",
+                                  e->place,
+                                  MIRROR_ENCRYPTED_MOUNT,
+                                  NULL };
+    const char *const keep[] = { "trash", "config", TRASH_DAYS, "--mount", MIRROR_ENCRYPTED_MOUNT,
+                                 NULL };
+
+    clear_log(e);
+    if (start_command(e, words, &e->mount) != 0)
+        return 1;
+    if (await_mount(e))
+        return is_new_bucket && !run_command(e, keep) ? fail_with_log(e, "cannot set its trash")
+                                                      : 0;
+    if (!is_new)
+        return fail_with_log(e, "cannot mount its library; nothing was changed");
+    if (!is_new_bucket)
+        return fail_with_log(e, "cannot create a library there");
+    return fail_with_log(e, "cannot create a library there. If this prefix has a backup already, "
+                            "restore it with --restore, or continue it with --adopt");
+}
+
+static int recover_metadata(const struct mirror_encrypted *e)
+{
+    const char *const words[] = { "recover", "--yes",  "--key-file", e->key_file, "--data",
+                                  e->data,   "--disk", e->place,     NULL };
+
+    clear_log(e);
+    return run_command(e, words) ? 0 : fail_with_log(e, "cannot read the backup in it");
+}
+
+bool mirror_is_in_bucket(const char *destination)
+{
+    return strncmp(destination, "s3://", strlen("s3://")) == 0;
+}
+
+static void derive_id(const char *name, char ret[MIRROR_ID_BYTES])
+{
+    uint8_t digest[VS_SHA256_BYTES];
+
+    vs_sha256(name, strlen(name), digest);
+    vs_hex(digest, MIRROR_ID_BYTES / 2, ret);
+}
+
+const char *mirror_bucket_name(const char *bucket, char ret[S3_PLACE_BYTES])
+{
+    size_t len = strlen(bucket);
+
+    while (len > strlen("s3://") && bucket[len - 1] == '/')
+        len--;
+    snprintf(ret, S3_PLACE_BYTES, "%.*s", (int)len, bucket);
+    return ret;
+}
+
+static int identify(struct mirror_encrypted *e, const char *destination, const char *mount)
+{
+    if (!mirror_is_in_bucket(destination))
+        return mirror_disk_examine(e, destination, mount);
+    derive_id(mirror_bucket_name(destination, e->name), e->id);
+    return 0;
+}
+
+int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
+                          const char *destination, const char *path)
+{
+    char mount[CLI_PATH_BYTES];
+    bool recovers, is_new;
+    int code;
+
+    *e = (struct mirror_encrypted){ .args = a, .lock = -1 };
+    if (geteuid() != 0)
+        return cli_fail("%s: an encrypted mirror needs root; run this with sudo", destination);
+    if (!cli_mount_of(path, mount))
+        return cli_fail("%s: not a directory in a V-Stack mount", path);
+    if (identify(e, destination, mount) != 0 || open_directory(e, mount) != 0 || find_place(e) != 0)
+        return 1;
+    /* No other machine can be using a disk that is mounted here, as it could a bucket. */
+    recovers = a->restore || a->adopt || (!e->is_known && e->has_node_on_disk);
+    is_new = !e->is_known && !recovers;
+    if (is_new && a->dry_run)
+        return cli_fail("%s: it has had no run yet, so there is nothing to compare", e->name);
+    if (enter_namespace(e) != 0 || mirror_encrypted_find_key(e, is_new) != 0)
+        return 1;
+    if (is_new && !mirror_is_in_bucket(e->name) && mirror_disk_mark(e) != 0)
+        return 1;
+    code = recovers ? recover_metadata(e) : 0;
+    if (code == 0)
+        code = mount_library(e, is_new);
+    return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
+}
+
+void mirror_encrypted_report(const struct mirror_encrypted *e)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+    char key[CLI_QUOTED_BYTES], data[CLI_QUOTED_BYTES];
+
+    /* A deletion hold, as after a restore, is only a notice. Here nobody would see that it takes
+     * space. */
+    if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
+        return;
+    (void)cli_fail("warning: the library in %s reports: %s. For its status, mount it on an empty "
+                   "directory: vstackfs --key-file %s --data %s DIRECTORY",
+                   e->name, cli_text(problem, "title"), cli_quote(e->key_file, key),
+                   cli_quote(e->data, data));
+}
+
+void mirror_encrypted_close(struct mirror_encrypted *e)
+{
+    if (e->mount != 0) {
+        if (!run_command(e, (const char *const[]){ "umount", MIRROR_ENCRYPTED_MOUNT, NULL }))
+            (void)kill(e->mount, SIGTERM);
+        (void)vs_child_wait(e->mount);
+        e->mount = 0;
+    }
+    vs_cleanup_fd(&e->lock);
+}
