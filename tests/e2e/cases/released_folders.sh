@@ -30,3 +30,15 @@ for sample in "$ROOT"/tests/released/*/folders.tar.xz; do
     equal "the mode of the top directory" "$(stat -c %a "$MNT")" 751
     vs_umount
 done
+
+echo "== an encrypted mirror on a disk (locked.tar.xz)"
+(umask 077 && echo 'correct horse battery' >"$WORK/key")
+for sample in "$ROOT"/tests/released/*/locked.tar.xz; do
+    rm -rf "$CASE_DIR"/{disk,restored}
+    tar -C "$CASE_DIR" -xf "$sample"
+    vs_mount
+    mirror 0 .restore.copied 2 --restore "$CASE_DIR/disk" "$MNT" --key-file "$WORK/key"
+    equal "the small file" "$(cat "$MNT/Family/wedding")" wedding
+    seq -f %063.0f 2000 | cmp - "$MNT/Family/lines"
+    vs_umount
+done
