@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COPY_PATH_BYTES (3 * CLI_PATH_BYTES)
+#define COPY_PATH_BYTES ((size_t)3 * CLI_PATH_BYTES)
 #define KEPT_DIRECTORY  COPY_MIRROR_DIRECTORY "/kept"
 
 static bool exists(const char *path)
