@@ -33,7 +33,7 @@ await "$PATIENCE_S" is_idle
 equal "the mirrors" "$(nas_status '[.mirrors[] | [.destination, .completed_s > 0]] | sort | tojson')" \
     '[["/mnt/mirror",true],["/mnt/mirror2",true]]'
 equal "older disks" "$(nas_status '[.mirrors[] | select(.has_newer_disk)] | length')" 1
-for disk in /mnt/mirror{,2}; do refute nas mountpoint -q $disk; done
+for disk in /mnt/mirror{,2}; do refute nas mountpoint -q "$disk"; done
 nas_setup
 says 'nothing was changed'
 
@@ -74,7 +74,7 @@ nas_setup --key-file /root/key --alert-url-file /case/url
 refute grep 'kept.*mirror' "$WORK/out"
 nas vstackfs gc --yes
 for disk in /mnt/mirror{,2}; do
-    connect $disk
+    connect "$disk"
     last_notice | finds "has completed its backup .*($disk)"
 done
 equal "mirrors" "$(nas_status '.mirrors | length')" 2
@@ -106,7 +106,7 @@ mkfs.ext4 -q -L vstack "$DISKS/small" 24M
 nas_plug_disks
 nas_setup --plain --mirror /dev/disk/by-id/small
 await "$PATIENCE_S" is_idle
-nas sh -ec 'cd /mnt/videos; mkdir "Movies, old"; for n in $(seq 6); do cp /case/video "Movies, old/$n"; done'
+nas bash -ec 'cd /mnt/videos; mkdir "Movies, old"; tee "Movies, old"/{1..6} </case/video >/dev/null'
 SETUP_OPTIONS='--user none' nas_dialog 'see=nightly mirror' 'key=\n' 'see=get no backup' 'key=3\n' 'see=get no backup' 'key=1\n' \
     see=alerts 'key=\n' 'see=Set this up' 'key=y\n'
 says 'Movies, old gets no backup'

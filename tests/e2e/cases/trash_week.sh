@@ -52,7 +52,7 @@ for n in $(seq 14); do
 done
 at_least "clips that the recorder has pruned" $oldest 4
 rm "$MNT"/camera/*
-trash empty "$MNT/camera" >/dev/null
+trash empty "$MNT/camera" >/dev/null || vs_refused 'no file here' trash empty "$MNT/camera" # The clips may have yielded already.
 await "$PATIENCE_S" status_is '.advice | test("pace is short, so 2 deleted files .* beginning in 7 days")' true
 reported vs status "$MNT" | finds "space is short, and it reaches back to $(date -u +%Y)-"
 
