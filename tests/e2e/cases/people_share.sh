@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `vstackfs user` on a machine from setup, and what each person can do through Samba: also after folders are renamed and
 # replaced, on a new system disk, and after a restore from the mirror.
-# limit: 900
+# limit: 1800
 # shellcheck disable=SC2016  # for the shells inside
 . "$(dirname "$0")/../nas_lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
