@@ -25,7 +25,7 @@ ROOMS += fs/admin/standalone
 # People: their Unix accounts and Samba shares, which follow from the grants of folders
 ROOMS += fs/admin/people
 
-# The machine's physical disks: listing them, formatting blank ones, and mounting them
+# The machine's physical disks: listing them, looking into, erasing and formatting them, and mounting them
 ROOMS += fs/admin/disks
 
 # The host's configuration files, systemd units and programs

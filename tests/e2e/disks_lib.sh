@@ -4,6 +4,7 @@
 #
 #   new_disk NAME [BYTES [SECTOR_BYTES]]   $DISKS/NAME is a link to its device, and $DISKS/NAME.img its content
 #   changes_of NAME                        the sectors that were written to it and discarded, by the kernel's count
+#   give_serial NAME SERIAL                lsblk reports it, if $WORK/bin is in PATH
 need_root "it creates loop devices"
 DISKS=$CASE_DIR/disks
 # shellcheck disable=SC2034  # for the cases
@@ -31,6 +32,15 @@ remove_disk() {
 
 changes_of() {
     awk '{ print $7, $14 }' "/sys/block/$(basename "$(readlink "$DISKS/$1")")/stat"
+}
+
+give_serial() {
+    mkdir -p "$WORK/bin"
+    echo "{\"$(basename "$(readlink "$DISKS/$1")")\": \"$2\"}" >>"$WORK/bin/serials"
+    install /dev/stdin "$WORK/bin/lsblk" <<'SCRIPT'
+#!/bin/sh
+/usr/bin/lsblk "$@" | jq --slurpfile given "${0%/*}/serials" '.blockdevices[] |= (.serial = ($given | add)[.kname])'
+SCRIPT
 }
 
 # A device that is still mounted is detached when the mount namespace ends.

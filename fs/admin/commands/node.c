@@ -336,6 +336,7 @@ static int create_node_on_disk(const struct cli_args *a, const char *name, const
         return create_node(a, name, operand);
     if (cli_read_state(a, &status) != 0)
         return 1;
+    disk.status = status;
     if (name != NULL) {
         old = shown_node(status, name);
         if (old == NULL)

@@ -14,7 +14,7 @@
 #define DISK_CHOICE_BYTES   1024
 #define DISK_CHOICE_NONE    "none"
 #define DISK_REUSE_ADVICE                                                                          \
-    "V-Stack formats only blank disks. To reuse another, see man vstackfs-setup."
+    "A used disk is erased only if you type its serial number; see man vstackfs-setup."
 
 void disk_choice_print(const struct disk_list *list, unsigned offer);
 /* Say how to attach each node whose disk is not mounted, such as one that a recovery has lacked. */

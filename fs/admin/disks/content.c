@@ -3,7 +3,6 @@
 #include "fs/admin/disks/content.h"
 #include "common/base/cleanup.h"
 #include "common/os/dir.h"
-#include "common/os/thread.h"
 #include "fs/admin/copy/mirror_staged.h"
 #include "fs/admin/disks/blank.h"
 #include "fs/admin/disks/format.h"
@@ -14,6 +13,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
 
 /* ---- mounted ---- */
 
@@ -36,6 +36,7 @@ void disk_content_read_directory(struct host_disk *d)
 {
     const char *dir = host_disk_directory(d);
     char mirror[PATH_MAX];
+    struct statvfs st;
     int r;
 
     snprintf(mirror, sizeof(mirror), "%s/" COPY_MIRROR_DIRECTORY, dir);
@@ -54,6 +55,8 @@ void disk_content_read_directory(struct host_disk *d)
         host_disk_describe(d, DISK_EMPTY, "empty, at %s", dir);
     else
         host_disk_describe(d, DISK_FILES, "files, at %s", dir);
+    if (d->content == DISK_FILES && statvfs(dir, &st) == 0)
+        d->used_bytes = (uint64_t)(st.f_blocks - st.f_bfree) * st.f_frsize;
 }
 
 /* ---- not mounted ---- */
@@ -131,6 +134,7 @@ void disk_content_read_device(struct host_disk *d, const char *signature)
     char why[VS_WHY_BYTES];
     const int r = check_blank(d, true, why);
 
+    d->is_used = r == -ENOTEMPTY;
     if (r == 0)
         host_disk_describe(d, DISK_BLANK, "blank");
     else if (r == -ENOTEMPTY)
@@ -141,31 +145,23 @@ void disk_content_read_device(struct host_disk *d, const char *signature)
 
 static void *confirm_blank(void *disk)
 {
+    struct host_disk *d = disk;
     char why[VS_WHY_BYTES];
+    const int r = check_blank(d, false, why);
 
-    if (check_blank(disk, false, why) < 0)
-        host_disk_describe(disk, DISK_REFUSED, "%s", why);
+    d->is_used = r == -ENOTEMPTY;
+    if (r < 0)
+        host_disk_describe(d, DISK_REFUSED, "%s", why);
     return NULL;
 }
 
-/* The check mostly waits for seeks, so the disks make it at the same time. */
+static bool seems_blank(const struct host_disk *d)
+{
+    return d->content == DISK_BLANK;
+}
+
 void disk_content_confirm_blank(struct disk_list *list)
 {
-    pthread_t threads[HOST_DISKS_MAX];
-    unsigned thread_count = 0;
-    bool is_announced = false;
-
-    for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
-        if (d->content != DISK_BLANK)
-            continue;
-        if (!is_announced && isatty(STDERR_FILENO))
-            fputs("Checking which disks are blank; this takes up to a minute.\n\n", stderr);
-        is_announced = true;
-        if (vs_thread_start(&threads[thread_count], confirm_blank, d) == 0)
-            thread_count++;
-        else
-            confirm_blank(d);
-    }
-    for (unsigned n = 0; n < thread_count; n++)
-        pthread_join(threads[n], NULL);
+    disk_list_visit(list, "Checking which disks are blank; this takes up to a minute.", seems_blank,
+                    confirm_blank);
 }

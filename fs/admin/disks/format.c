@@ -92,13 +92,28 @@ int disk_format_check(struct disk_format *f, char why[VS_WHY_BYTES])
     return r;
 }
 
+static int make_image(struct disk_format *f, char *why)
+{
+    static const struct disk_image nothing = { 0 };
+    VS_AUTO_FREE struct layout_extents *extents = malloc(sizeof(*extents));
+    int r;
+
+    if (extents == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    r = layout_make_image(&f->claim, &f->image, extents, why);
+    for (unsigned i = 0; r == 0 && i < extents->count; i++)
+        r = blank_check_range(&f->claim, &nothing, extents->all[i].start,
+                              extents->all[i].start + extents->all[i].bytes, why);
+    return r;
+}
+
 int disk_format_lay_out(struct disk_format *f, char why[VS_WHY_BYTES])
 {
     int r = 0;
 
     VS_ASSERT(f->is_checked);
     if (f->image.count == 0)
-        r = layout_make_image(&f->claim, &f->image, why);
+        r = make_image(f, why);
     if (r == 0 && !disk_image_parse_uuid(f->image.blocks[0].data, f->uuid))
         r = vs_explain(-EIO, why, "mkfs.xfs has not created a superblock");
     f->is_checked = r == 0;
@@ -176,5 +191,22 @@ int disk_format_write(struct disk_format *f, char why[VS_WHY_BYTES])
         r = announce_partition(f, why);
     if (r == 0)
         r = remove_record(f, why);
+    return r;
+}
+
+int disk_format_write_erased(struct disk_format *f, char why[VS_WHY_BYTES])
+{
+    static const enum stage order[] = { STAGE_FILE_SYSTEM, STAGE_PARTITION_TABLE,
+                                        STAGE_SUPERBLOCK };
+    int r = 0;
+
+    VS_ASSERT(f->image.count > 0 && f->image.disk_bytes == f->claim.bytes);
+    if (!disk_image_parse_uuid(f->image.blocks[0].data, f->uuid))
+        return vs_explain(-EIO, why, "mkfs.xfs has not created a superblock");
+    f->is_checked = true; /* by its owner */
+    for (unsigned i = 0; r == 0 && i < STAGE_COUNT; i++)
+        r = write_stage(f, order[i], why);
+    if (r == 0)
+        r = announce_partition(f, why);
     return r;
 }

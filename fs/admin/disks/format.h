@@ -1,5 +1,5 @@
-/* format: the only code of V-Stack that writes to a device. It cannot erase: each block is read
- * just before it is written, and is written only over zeros or over its own content.
+/* format: writes a file system to a device. It cannot erase: each block is read just before it is
+ * written, and is written only over zeros or over its own content.
  *
  * Happy path: open, check, lay out, write. The image is saved in /etc/vstack/format-UUID first, and
  * that record is removed before the disk is ever mounted.
@@ -29,5 +29,9 @@ void disk_format_close(struct disk_format *f);
 int disk_format_check(struct disk_format *f, char why[VS_WHY_BYTES]);
 int disk_format_lay_out(struct disk_format *f, char why[VS_WHY_BYTES]);
 int disk_format_write(struct disk_format *f, char why[VS_WHY_BYTES]);
+
+/* For erase.h, which has opened the claim, made the image, and zeroed its places. The rest of that
+ * disk is not blank, so nothing could continue from a record. The superblock is written last. */
+int disk_format_write_erased(struct disk_format *f, char why[VS_WHY_BYTES]);
 
 #endif

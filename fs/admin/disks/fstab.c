@@ -33,6 +33,15 @@ bool fstab_find_mount_point(const struct host_disk *d, char ret[DISK_PATH_BYTES]
     return true;
 }
 
+bool fstab_has_tag(const char *tag, const char *value)
+{
+    char source[DISK_PATH_BYTES], why[VS_WHY_BYTES];
+
+    snprintf(source, sizeof(source), "%s=%s", tag, value);
+    return value[0] != '\0' && program_run(PROGRAM_ARGV("findmnt", "--fstab", "--source", source),
+                                           NULL, NULL, why) == 0;
+}
+
 static const char *escape_path(const char *path, char ret[ESCAPED_BYTES])
 {
     char *end = ret;

@@ -11,6 +11,9 @@
 /* Find the mount point of the disk's file system, however its line names that. */
 bool fstab_find_mount_point(const struct host_disk *d, char ret[DISK_PATH_BYTES]);
 
+/* Return whether a line names a file system as TAG=VALUE, such as UUID=... `value` may be "". */
+bool fstab_has_tag(const char *tag, const char *value);
+
 /* Append a line for the disk. Needs machine_lock(). */
 int fstab_add(const struct host_disk *d, char why[VS_WHY_BYTES]);
 

@@ -3,7 +3,6 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/codec.h"
-#include "fs/admin/disks/blank.h"
 #include "fs/admin/host/program.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include <sys/mman.h>
 
 #define TEXT_BYTES             96
+#define LOG_BYTES              (128 * DISK_MIB) /* as given to mkfs.xfs */
 #define MKFS_ARGUMENTS_MAX     24
 #define GPT_ENTRIES_SECTOR     2
 #define GPT_ENTRY_RANGE_OFFSET 32 /* its first and last sector: UEFI 2.10, section 5.3.3 */
@@ -52,11 +52,9 @@ static int add_extent(int fd, off_t start, off_t end, uint64_t base, struct disk
 }
 
 /* Add what was written to a file that stands for the disk from `base` on. */
-static int add_file(struct disk_claim *c, int fd, uint64_t base, struct disk_image *image,
+static int add_file(int fd, uint64_t base, struct disk_image *image, struct layout_extents *extents,
                     char *why)
 {
-    static const struct disk_image nothing = { 0 };
-
     for (off_t end = 0;;) {
         const off_t start = lseek(fd, end, SEEK_DATA);
         int r = -EIO;
@@ -64,13 +62,12 @@ static int add_file(struct disk_claim *c, int fd, uint64_t base, struct disk_ima
         if (start < 0 && errno == ENXIO)
             return 0;
         end = lseek(fd, start, SEEK_HOLE);
-        if (start >= 0 && end > start)
+        if (start >= 0 && end > start && extents->count < LAYOUT_EXTENTS_MAX)
             r = add_extent(fd, start, end, base, image);
         if (r < 0)
             return vs_explain(r, why, "cannot lay out its file system: %s", vs_err_text(r));
-        r = blank_check_range(c, &nothing, base + (uint64_t)start, base + (uint64_t)end, why);
-        if (r < 0)
-            return r;
+        extents->all[extents->count].start = base + (uint64_t)start;
+        extents->all[extents->count++].bytes = (uint64_t)(end - start);
     }
 }
 
@@ -106,7 +103,7 @@ static int run_mkfs(const char *path, char *why)
     return program_run(argv, NULL, NULL, why);
 }
 
-static int add_file_system(struct disk_claim *c, struct disk_image *image, char *why)
+static int add_file_system(struct disk_image *image, struct layout_extents *extents, char *why)
 {
     char path[TEXT_BYTES];
     VS_AUTO_FD int fd = create_sparse_file(disk_image_partition_bytes(image), path, why);
@@ -115,7 +112,7 @@ static int add_file_system(struct disk_claim *c, struct disk_image *image, char 
     if (r >= 0)
         r = run_mkfs(path, why);
     if (r == 0)
-        r = add_file(c, fd, IMAGE_PARTITION_START, image, why);
+        r = add_file(fd, IMAGE_PARTITION_START, image, extents, why);
     return r;
 }
 
@@ -135,7 +132,8 @@ static bool has_partition(int fd, unsigned sector_bytes, uint64_t first, uint64_
 }
 
 /* sfdisk cannot be given a sector size before util-linux 2.41. */
-static int add_partition_table(struct disk_claim *c, struct disk_image *image, char *why)
+static int add_partition_table(const struct disk_claim *c, struct disk_image *image,
+                               struct layout_extents *extents, char *why)
 {
     const uint64_t first = IMAGE_PARTITION_START / c->sector_bytes;
     const uint64_t last = first + disk_image_partition_bytes(image) / c->sector_bytes - 1;
@@ -151,16 +149,26 @@ static int add_partition_table(struct disk_claim *c, struct disk_image *image, c
         return r;
     if (!has_partition(fd, c->sector_bytes, first, last))
         return vs_explain(-EIO, why, "fdisk has not created the expected partition");
-    return add_file(c, fd, 0, image, why);
+    return add_file(fd, 0, image, extents, why);
 }
 
-int layout_make_image(struct disk_claim *c, struct disk_image *ret, char why[VS_WHY_BYTES])
+int layout_make_image(const struct disk_claim *c, struct disk_image *ret,
+                      struct layout_extents *ret_extents, char why[VS_WHY_BYTES])
 {
     int r;
 
     *ret = (struct disk_image){ .disk_bytes = c->bytes, .sector_bytes = c->sector_bytes };
-    r = add_file_system(c, ret, why);
+    ret_extents->count = 0;
+    r = add_file_system(ret, ret_extents, why);
     if (r == 0)
-        r = add_partition_table(c, ret, why);
+        r = add_partition_table(c, ret, ret_extents, why);
     return r;
+}
+
+bool layout_covers_log(const struct layout_extents *extents)
+{
+    for (unsigned i = 0; i < extents->count; i++)
+        if (extents->all[i].bytes >= LOG_BYTES)
+            return true;
+    return false;
 }

@@ -1,6 +1,7 @@
 /* list: takes the devices and their file systems from lsblk. */
 #include "fs/admin/disks/list.h"
 #include "common/base/cleanup.h"
+#include "common/os/thread.h"
 #include "fs/admin/disks/content.h"
 #include "fs/admin/host/program.h"
 #include "fs/admin/support/command.h"
@@ -30,6 +31,35 @@ void host_disk_describe(struct host_disk *d, enum disk_content content, const ch
     va_start(args, fmt);
     vsnprintf(d->note, sizeof(d->note), fmt, args);
     va_end(args);
+}
+
+void host_disk_add_note(struct host_disk *d, const char *clause)
+{
+    const size_t len = strlen(d->note);
+
+    snprintf(d->note + len, sizeof(d->note) - len, "; %s", clause);
+}
+
+void disk_list_visit(struct disk_list *list, const char *notice,
+                     bool (*is_due)(const struct host_disk *d), void *(*visit)(void *disk))
+{
+    pthread_t threads[HOST_DISKS_MAX];
+    unsigned thread_count = 0;
+    bool is_announced = false;
+
+    for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
+        if (!is_due(d))
+            continue;
+        if (!is_announced && isatty(STDERR_FILENO))
+            fprintf(stderr, "%s\n\n", notice);
+        is_announced = true;
+        if (vs_thread_start(&threads[thread_count], visit, d) == 0)
+            thread_count++;
+        else
+            visit(d);
+    }
+    for (unsigned n = 0; n < thread_count; n++)
+        pthread_join(threads[n], NULL);
 }
 
 const char *host_disk_directory(const struct host_disk *d)
@@ -199,19 +229,20 @@ static int compare_disks(const void *left, const void *right)
  */
 static void compare_with_others(const struct disk_list *list, struct host_disk *d)
 {
-    bool has_unique_serial = d->serial[0] != '\0';
-
+    d->has_unique_serial = d->serial[0] != '\0';
     for (const struct host_disk *other = list->disks; other < list->disks + list->count; other++) {
         const bool has_same_uuid = d->fs_uuid[0] != '\0' && strcmp(d->fs_uuid, other->fs_uuid) == 0;
 
         if (other == d)
             continue;
-        has_unique_serial = has_unique_serial && strcmp(d->serial, other->serial) != 0;
-        if (has_same_uuid && !d->is_mounted)
-            host_disk_describe(d, DISK_REFUSED, "not blank: the same file system as on %s",
-                               other->device);
+        d->has_unique_serial &= strcmp(d->serial, other->serial) != 0;
+        if (!has_same_uuid || d->is_mounted)
+            continue;
+        host_disk_describe(d, DISK_REFUSED, "not blank: the same file system as on %s",
+                           other->device);
+        d->fs_device[0] = '\0';
     }
-    if (has_unique_serial)
+    if (d->has_unique_serial)
         memcpy(d->name, d->serial, sizeof(d->serial));
     else
         memcpy(d->name, d->device, sizeof(d->device));

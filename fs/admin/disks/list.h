@@ -22,9 +22,10 @@ enum disk_content {
     DISK_REFUSED,
     DISK_BLANK,  /* zeros, or an interrupted format */
     DISK_EMPTY,  /* a file system without files that is mounted, or labelled DISK_FS_LABEL */
-    DISK_FILES,  /* a mounted file system with other files */
+    DISK_FILES,  /* a file system with other files: mounted, or seen by look.h */
     DISK_NODE,   /* a node of some library */
     DISK_MIRROR, /* a mirror of some library */
+    DISK_USED,   /* Only erase.h sets this: its owner may be asked whether to erase it. */
 };
 
 enum disk_role { DISK_UNUSED, DISK_FOR_LIBRARY, DISK_FOR_MIRROR };
@@ -36,7 +37,8 @@ struct host_disk {
     char model[DISK_LABEL_BYTES], serial[DISK_LABEL_BYTES], port[DISK_LABEL_BYTES];
     char name[DISK_PATH_BYTES]; /* for people: its serial number if that is unique, or its path */
     enum disk_content content;
-    bool is_system;
+    bool is_system, has_unique_serial;
+    bool is_used;               /* It is not blank, and nothing has it open exclusively. */
     char note[DISK_NOTE_BYTES]; /* the content for people, or the reason for the refusal */
 
     /* Its only file system that can hold a node. */
@@ -44,11 +46,13 @@ struct host_disk {
     char fs_type[DISK_LABEL_BYTES], fs_uuid[DISK_LABEL_BYTES], fs_label[DISK_LABEL_BYTES];
     char mount_point[DISK_PATH_BYTES]; /* the present one, or after planning, the future one */
     bool is_mounted;
+    uint64_t used_bytes; /* of DISK_FILES */
 
     /* Set by choice.h and prepare.h. */
     enum disk_role role;
     char directory[DISK_PATH_BYTES]; /* that the user has named; "" stands for the mount point */
     bool needs_fstab_line;
+    struct disk_erasure *erasure; /* see erase.h; NULL unless its owner has agreed to that */
 };
 
 struct disk_list {
@@ -59,9 +63,15 @@ struct disk_list {
 /* The caller frees *ret. */
 int disk_list_new(struct disk_list **ret, char why[VS_WHY_BYTES]);
 
+/* Call `visit` for the disks that `is_due` selects, each in its own thread, because such work
+ * mostly waits for seeks. If there is one, a terminal gets the `notice` first. */
+void disk_list_visit(struct disk_list *list, const char *notice,
+                     bool (*is_due)(const struct host_disk *d), void *(*visit)(void *disk));
+
 /* Set the content and the note. */
 void host_disk_describe(struct host_disk *d, enum disk_content content, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+void host_disk_add_note(struct host_disk *d, const char *clause);
 /* Return the directory that the user has named, or else the mount point. */
 const char *host_disk_directory(const struct host_disk *d);
 

@@ -5,11 +5,14 @@
 #ifndef VS_FS_ADMIN_DISKS_OPERAND_H
 #define VS_FS_ADMIN_DISKS_OPERAND_H
 
+#include "common/base/json.h"
 #include "fs/admin/disks/list.h"
 
 struct disk_operands {
     const char *purpose; /* completes "Format DISK and ...?" */
     bool is_confirmed;   /* --yes */
+    /* The status of the library. Only with it, and on a terminal, is a used disk offered. */
+    const struct vs_json *status;
     /* Holds the mount points. The caller frees it, also after an error; NULL without a device. */
     struct disk_list *list;
 };

@@ -5,7 +5,9 @@
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "common/os/thread.h"
+#include "fs/admin/disks/choice.h"
 #include "fs/admin/disks/content.h"
+#include "fs/admin/disks/erase.h"
 #include "fs/admin/disks/format.h"
 #include "fs/admin/disks/fstab.h"
 #include "fs/admin/disks/layout.h"
@@ -74,6 +76,7 @@ int disks_plan(struct disk_list *list, char why[VS_WHY_BYTES])
         if (d->role == DISK_UNUSED)
             continue;
         VS_ASSERT(d->content != DISK_REFUSED);
+        VS_ASSERT((d->content == DISK_USED) == (d->erasure != NULL));
         if (d->is_mounted) {
             d->needs_fstab_line = d->fs_uuid[0] != '\0' && !is_mounted_at_boot(d);
             continue;
@@ -82,7 +85,7 @@ int disks_plan(struct disk_list *list, char why[VS_WHY_BYTES])
         if (d->needs_fstab_line && choose_mount_point(list, d, why) < 0)
             return -EEXIST;
     }
-    if (disks_count_blank(list) > 0)
+    if (disks_count_blank(list) + disks_count_erased(list) > 0)
         return layout_check_programs(why);
     return 0;
 }
@@ -96,6 +99,15 @@ unsigned disks_count_blank(const struct disk_list *list)
     return count;
 }
 
+unsigned disks_count_erased(const struct disk_list *list)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < list->count; i++)
+        count += list->disks[i].erasure != NULL;
+    return count;
+}
+
 bool disks_need_preparation(const struct disk_list *list)
 {
     for (unsigned i = 0; i < list->count; i++)
@@ -104,22 +116,26 @@ bool disks_need_preparation(const struct disk_list *list)
     return false;
 }
 
-static void print_planned(const struct disk_list *list, const char *heading, bool are_formatted)
+static void print_planned(const struct disk_list *list, const char *heading, unsigned contents,
+                          const char *remark)
 {
     for (const struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
-        if (!needs_mount(d) || needs_format(d) != are_formatted)
+        if (!needs_mount(d) || (contents & DISK_OFFER(d->content)) == 0)
             continue;
         printf("  %-9s %s, as ", heading, d->name);
         cli_print_escaped(d->mount_point);
-        puts(are_formatted ? "" : ", at every boot; it is not formatted");
+        puts(remark);
         heading = "";
     }
 }
 
 void disks_print_plan(const struct disk_list *list)
 {
-    print_planned(list, "format", true);
-    print_planned(list, "mount", false);
+    const unsigned used = DISK_OFFER(DISK_USED), blank = DISK_OFFER(DISK_BLANK);
+
+    print_planned(list, "ERASE", used, "; all that it holds is destroyed");
+    print_planned(list, "format", blank, "");
+    print_planned(list, "mount", ~(used | blank), ", at every boot; it is not formatted");
 }
 
 /* ---- formatting ---- */
@@ -160,12 +176,16 @@ static int check_all(struct format_job *jobs, unsigned count, char *why)
         if (job->result == 0)
             job->result = disk_format_lay_out(&job->format, job->why);
         if (job->result < 0)
-            return vs_explain(job->result, why,
-                              "cannot use %s (%.900s); no disk was changed. V-Stack formats only "
-                              "blank disks; see man vstackfs-setup.",
+            return vs_explain(job->result, why, "cannot use %s (%.900s); no disk was changed",
                               job->disk->name, job->why);
     }
     return 0;
+}
+
+static void note_formatted(struct host_disk *d)
+{
+    snprintf(d->fs_type, sizeof(d->fs_type), "xfs");
+    host_disk_describe(d, DISK_EMPTY, "empty");
 }
 
 static int write_disk(struct format_job *job, char *why)
@@ -177,9 +197,8 @@ static int write_disk(struct format_job *job, char *why)
         return vs_explain(r, why,
                           "cannot format %s (%.900s); check its cables, and run this command again",
                           d->name, job->why);
-    snprintf(d->fs_type, sizeof(d->fs_type), "xfs");
     snprintf(d->fs_uuid, sizeof(d->fs_uuid), "%s", job->format.uuid);
-    host_disk_describe(d, DISK_EMPTY, "empty");
+    note_formatted(d);
     return 0;
 }
 
@@ -195,12 +214,28 @@ static int format_blank_disks(struct disk_list *list, bool is_dry_run, char *why
         if (needs_format(d))
             jobs[count++] = (struct format_job){ .disk = d, .is_writable = !is_dry_run };
     r = check_all(jobs, count, why);
+    for (struct host_disk *d = list->disks; r == 0 && d < list->disks + list->count; d++)
+        if (d->erasure != NULL)
+            r = disk_erasure_lay_out(d, why);
     for (unsigned i = 0; i < count; i++) {
         if (r == 0 && !is_dry_run)
             r = write_disk(&jobs[i], why);
         disk_format_close(&jobs[i].format);
     }
     return r;
+}
+
+/* They come after the blank disks, whose failure then destroys nothing. */
+static int erase_used_disks(struct disk_list *list, char *why)
+{
+    for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
+        if (d->erasure == NULL)
+            continue;
+        if (disk_erasure_write(d, why) < 0)
+            return -EIO;
+        note_formatted(d);
+    }
+    return 0;
 }
 
 int disks_check(struct disk_list *list, char why[VS_WHY_BYTES])
@@ -271,6 +306,8 @@ int disks_prepare(struct disk_list *list, char why[VS_WHY_BYTES])
     char ignored[VS_WHY_BYTES];
     int r = format_blank_disks(list, false, why);
 
+    if (r == 0)
+        r = erase_used_disks(list, why);
     if (r < 0)
         return r;
     /* udev reads the partition table again when a disk is closed. Not every machine runs it. */

@@ -1,11 +1,14 @@
 /* interview_disks: which disks are for the library, and which for the mirror. */
 #include "fs/admin/disks/choice.h"
+#include "fs/admin/disks/erase.h"
+#include "fs/admin/disks/look.h"
 #include "fs/admin/disks/prepare.h"
 #include "fs/admin/standalone/impl.h"
+#include "fs/mount/point/mount_point.h"
 #include <stdio.h>
 #include <string.h>
 
-#define FOR_LIBRARY (DISK_OFFER_NEW | DISK_OFFER(DISK_FILES))
+#define FOR_LIBRARY (DISK_OFFER_NEW | DISK_OFFER(DISK_FILES) | DISK_OFFER(DISK_USED))
 #define FOR_MIRROR  (DISK_OFFER_NEW | DISK_OFFER(DISK_MIRROR))
 
 /* An interrupted creation has left nodes without data. The mount checks that they are its own. */
@@ -54,6 +57,53 @@ static int choose_library_disks(struct standalone *s)
     disk_choice_suggest(s->disks, offer_of(s), DISK_FOR_LIBRARY,
                         DISK_OFFER_NEW | unfinished_nodes(s), usual);
     return ask_for_disks(s, "Disks for the library", usual, &wish, answer);
+}
+
+/* Returns 1 to keep them, and 0 to erase the disk. */
+static int ask_to_keep_files(struct standalone *s, const struct host_disk *d)
+{
+    char question[DISK_PATH_BYTES + 64], answer[QUESTION_ANSWER_BYTES];
+
+    snprintf(question, sizeof(question), "Files of %s: \"keep\" or \"erase\"", d->name);
+    while (question_ask(question, "keep", answer)) {
+        if (strcasecmp(answer, "keep") == 0)
+            return 1;
+        if (strcasecmp(answer, "erase") == 0)
+            return 0;
+    }
+    return standalone_fail(s, "nothing was changed");
+}
+
+static int settle_used_disks(struct standalone *s, const struct vs_json *status)
+{
+    const struct erasure_request request = { .status = status,
+                                             .may_ask = s->may_ask,
+                                             .is_dry_run = s->args->dry_run };
+
+    for (struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
+        int keeps = d->content != DISK_USED;
+
+        if (d->role != DISK_FOR_LIBRARY)
+            continue;
+        if (d->content == DISK_FILES && !d->is_mounted)
+            keeps = ask_to_keep_files(s, d);
+        if (keeps < 0 || (keeps == 0 && disk_erasure_ask(s->disks, d, &request, s->why) < 0))
+            return -EINVAL;
+    }
+    return 0;
+}
+
+/* Return NULL if there is no library. One that is not mounted has an empty status. */
+static struct vs_json *read_library_status(const struct standalone *s)
+{
+    char present[MOUNT_POINT_PATH_BYTES];
+    struct vs_json *status = NULL;
+
+    if (!s->has_library)
+        return NULL;
+    if (mount_point_of(s->data, present))
+        status = cli_read_status(present);
+    return status != NULL ? status : vs_json_object();
 }
 
 /* A disk is suggested only if it is the obvious one. */
@@ -122,14 +172,22 @@ int interview_disks(struct standalone *s)
 {
     const bool are_all_named = s->args->disk_count > 0 && s->args->mirror != NULL;
     const bool lacks_disks = !s->has_library && s->args->disk_count == 0;
+    const bool offers_erasure = s->may_ask && s->args->disk_count == 0;
+    CLI_AUTO_JSON struct vs_json *status = NULL;
 
+    if (s->may_ask || !s->has_library || s->args->disk_count > 0)
+        disk_look_for_files(s->disks);
+    if (offers_erasure) {
+        status = read_library_status(s);
+        disk_erasure_offer(s->disks, status);
+    }
     if (lacks_disks || (s->may_ask && !are_all_named)) {
         disk_choice_print(s->disks, offer_of(s));
         if (s->has_library)
             disk_choice_print_unmounted_nodes(s->disks);
         puts(DISK_REUSE_ADVICE "\n");
     }
-    if (choose_library_disks(s) < 0)
+    if (choose_library_disks(s) < 0 || (offers_erasure && settle_used_disks(s, status) < 0))
         return -EINVAL;
     if (!s->has_library && disk_choice_count(s->disks, DISK_FOR_LIBRARY, ~0u) == 0)
         return explain_missing_disks(s);

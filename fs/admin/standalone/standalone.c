@@ -145,8 +145,11 @@ static void print_plan(const struct standalone *s, const bool is_due[STEP_COUNT]
 
 static bool confirm_plan(const struct standalone *s)
 {
-    const unsigned count = disks_count_blank(s->disks);
+    const unsigned count = disks_count_blank(s->disks), erased = disks_count_erased(s->disks);
 
+    if (erased > 0)
+        return question_confirm("ERASE %u used disk%s and set this up?", erased,
+                                erased == 1 ? "" : "s");
     if (count == 0)
         return question_confirm("Set this up?");
     return question_confirm("Format %u blank disk%s and set this up?", count,
@@ -168,6 +171,7 @@ static int record_pending(struct standalone *s, const bool is_due[STEP_COUNT])
 static int prepare_disks(struct standalone *s)
 {
     const bool has_blank_disks = disks_count_blank(s->disks) > 0;
+    const bool formats = has_blank_disks || disks_count_erased(s->disks) > 0;
 
     if (!disks_need_preparation(s->disks))
         return 0;
@@ -175,7 +179,7 @@ static int prepare_disks(struct standalone *s)
         standalone_print_line("disks", "checking again; this takes a minute or two");
     if (disks_prepare(s->disks, s->why) < 0)
         return -EIO;
-    standalone_print_line("disks", "%s", has_blank_disks ? "formatted and mounted" : "mounted");
+    standalone_print_line("disks", "%s", formats ? "formatted and mounted" : "mounted");
     return 0;
 }
 

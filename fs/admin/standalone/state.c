@@ -1,5 +1,6 @@
 /* state: what setup knows when it starts, and what it remembers in setup.conf. */
 #include "common/base/cleanup.h"
+#include "fs/admin/disks/erase.h"
 #include "fs/admin/standalone/impl.h"
 #include <stdio.h>
 #include <string.h>
@@ -84,6 +85,7 @@ void standalone_free(struct standalone *s)
         return;
     explicit_bzero(&s->secrets, sizeof(s->secrets));
     vs_json_free(s->former);
+    disk_erasures_close(s->disks);
     free(s->disks);
     free(s);
 }

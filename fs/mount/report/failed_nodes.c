@@ -61,17 +61,27 @@ static bool find_daemon_directory(const struct vsfs *fs, const char *name,
            find_in_machine_list(fs->opt.cluster_file, name, ret);
 }
 
-static bool node_has_uuid(struct vsfs *fs, uint32_t number, const struct vs_id *uuid)
+static bool find_node_uuid(struct vsfs *fs, uint32_t number, struct vs_id *ret)
 {
     VS_AUTO_FREE struct ns_node *nodes = calloc(NS_NODE_NUMBER_MAX, sizeof(*nodes));
     struct meta_req req = { .op = META_NODES, .nodes = nodes, .nodes_max = NS_NODE_NUMBER_MAX };
 
     if (nodes == NULL || meta_call(fs->meta, &req) < 0)
         return false;
-    for (unsigned i = 0; i < req.nodes_count; i++)
-        if (nodes[i].node == number)
-            return vs_id_cmp(&nodes[i].uuid, uuid) == 0;
+    for (unsigned i = 0; i < req.nodes_count; i++) {
+        if (nodes[i].node != number)
+            continue;
+        *ret = nodes[i].uuid;
+        return true;
+    }
     return false;
+}
+
+static bool node_has_uuid(struct vsfs *fs, uint32_t number, const struct vs_id *uuid)
+{
+    struct vs_id own;
+
+    return find_node_uuid(fs, number, &own) && vs_id_cmp(&own, uuid) == 0;
 }
 
 /* The daemon of a hidden node does not start, so the mount looks for itself. The uuid shows that
@@ -106,6 +116,7 @@ struct vs_json *failed_nodes_describe(struct vsfs *fs)
         const struct store_set_entry *entry = &fs->stores.entries[i];
         struct store_health health;
         struct vs_json *node;
+        struct vs_id uuid;
 
         store_set_health(&fs->stores, i, &health);
         if (health.state == STORE_UP || store_set_is_removed(&fs->stores, i))
@@ -116,6 +127,8 @@ struct vs_json *failed_nodes_describe(struct vsfs *fs)
         node = vs_json_object();
         if (health.state == STORE_DOWN)
             disk_label_recall(fs->meta, entry->name, &health.condition);
+        if (health.state == STORE_DOWN && find_node_uuid(fs, entry->node, &uuid))
+            vs_json_set_id(node, "uuid", &uuid);
         disk_condition_to_json(&health.condition, node);
         if (sums != NULL && sums->is_complete)
             vs_json_set_u64(node, "stored_bytes", chunk_sums_node_bytes(sums, entry->node));

@@ -10,7 +10,7 @@
 
 /* Return an object with a member for each such node: {"n3":{"model":..,"serial":..,
  * "stored_bytes":..}}. The last is what a replacement has to hold. If a mount hides the node,
- * "hidden_by" is its mount point. The caller frees the object. */
+ * "hidden_by" is its mount point. One that is down has its "uuid". The caller frees the object. */
 struct vs_json *failed_nodes_describe(struct vsfs *fs);
 
 #endif

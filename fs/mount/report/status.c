@@ -129,6 +129,8 @@ static struct vs_json *status_nodes(struct vsfs *fs, const struct vs_json *faile
             vs_json_set_u64(node, "stored_bytes", stored_bytes);
         if (!store_health_is_readable(&h) && hidden_by != NULL)
             vs_json_set_text(node, "hidden_by", hidden_by);
+        if (vs_json_get_text(failed, "uuid") != NULL)
+            vs_json_set_text(node, "uuid", vs_json_get_text(failed, "uuid"));
         vs_json_add(nodes, node);
     }
     return nodes;

@@ -64,7 +64,7 @@ export async function chooseDisk({ title, verb, lead = "", connect = "Connect a 
     list.replaceChildren(...[...usable, ...refused].map((offer) => offerRow(offer, offer.key === key)));
     above.textContent = usable.length ? lead : `${connect} ${canFormat ? "" : "Format it and mount it. "}It will appear here.`;
     if (usable.length) below.textContent = effect;
-    else if (canFormat) below.textContent = "V-Stack formats only blank disks. To reuse another, see “man vstackfs-setup” on the server.";
+    else if (canFormat) below.textContent = "This page formats only blank disks. To reuse another, see “man vstackfs-setup” on the server.";
     else below.textContent = "This page formats disks only for the library that “vstackfs setup” manages.";
     updateButton();
   }
