@@ -60,7 +60,7 @@ elif commands=$("$native/vstackfs" --complete help); then
 else
     echo "$native/vstackfs does not run on this machine, so no man pages are installed; set NATIVE_BUILD=DIR" >&2
 fi
-for unit in vstackfs vstack-agent vstack-node@ vstack-meta@ vstack-mirror@ vstack-smart; do
+for unit in vstackfs vstack-agent vstack-node@ vstack-meta@ vstack-mirror@ vstack-move vstack-smart; do
     put 644 "$prefix/lib/systemd/system/$unit.service" configured "$unit.service"
 done
 put 644 "$prefix/lib/systemd/system/vstack-smart.timer" configured vstack-smart.timer

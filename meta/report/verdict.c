@@ -43,11 +43,11 @@ static void list_problems(const struct verdict_facts *f, struct problem_list *p)
     };
     /* These cannot wait for the end of an outage. */
     static verdict_rule_fn *const others[] = {
-        verdict_rule_trash_hold,   verdict_rule_clock_behind,  verdict_rule_certificates,
-        verdict_rule_mirrors,      verdict_rule_scrub_overdue, verdict_rule_alert_settings,
-        verdict_rule_web_page,     verdict_rule_deletion_hold, verdict_rule_other_history,
-        verdict_rule_low_space,    verdict_rule_held_space,    verdict_rule_trash_damaged,
-        verdict_rule_full_folders,
+        verdict_rule_trash_hold,    verdict_rule_clock_behind,  verdict_rule_certificates,
+        verdict_rule_mirrors,       verdict_rule_scrub_overdue, verdict_rule_alert_settings,
+        verdict_rule_web_page,      verdict_rule_move,          verdict_rule_deletion_hold,
+        verdict_rule_other_history, verdict_rule_low_space,     verdict_rule_held_space,
+        verdict_rule_trash_damaged, verdict_rule_full_folders,
     };
 
     for (size_t i = 0; i < COUNT_OF(outages) && p->state != VERDICT_DOWN; i++)

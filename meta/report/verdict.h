@@ -15,6 +15,10 @@
 #define VERDICT_ADVICE_BYTES  4096
 #define VERDICT_CAUSES_BYTES  1024
 
+/* The service that moves files in, and its record in the data directory. Remedies name both. */
+#define VERDICT_MOVE_UNIT "vstack-move"
+#define VERDICT_MOVE_FILE "move.json"
+
 enum verdict_state {
     VERDICT_OK,
     VERDICT_DEGRADED, /* everything can be read, but writes or redundancy are affected */
@@ -107,6 +111,7 @@ struct verdict_facts {
     uint64_t lost_files_mirrored;
 
     const struct vs_json *full_folders; /* an array; see fs/mount/report/control_folder.h */
+    const struct vs_json *move;         /* see fs/mount/report/move_record.h */
 
     /* ---- the chunks ---- */
     enum verdict_count count;

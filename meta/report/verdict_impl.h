@@ -102,6 +102,10 @@ verdict_rule_fn verdict_rule_node_hung, verdict_rule_node_down, verdict_rule_nod
 
 verdict_rule_fn verdict_rule_lock_lost;
 
+/* ---- meta/report/verdict_move.c ---- */
+
+verdict_rule_fn verdict_rule_move;
+
 /* ---- meta/report/verdict_data.c ---- */
 
 verdict_rule_fn verdict_rule_lost, verdict_rule_redundancy, verdict_rule_not_counted;

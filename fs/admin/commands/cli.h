@@ -67,7 +67,7 @@ cli_fn cli_alert_test, cli_backup, cli_bench, cli_df, cli_doctor, cli_down, cli_
     cli_web_user_add, cli_web_user_change, cli_web_user_list;
 cli_fn cli_agent, cli_invite, cli_join, cli_setup;
 cli_fn cli_user_change, cli_user_list;
-cli_fn cli_export, cli_import, cli_mirror;
+cli_fn cli_export, cli_import, cli_mirror, cli_move;
 cli_fn cli_trash, cli_trash_config, cli_undo;
 cli_fn cli_folder;
 

@@ -12,8 +12,9 @@
     "error.\n"                                                                                     \
     "3\t" three "\n"
 #define BLANK_DISK                                                                                 \
-    "DIR may also be the device of a blank disk, which is formatted and mounted. Without DIR, "    \
-    "the command lists the disks and asks."
+    "DIR may also be the device of a blank disk, which is formatted and mounted. On a "            \
+    "terminal and without --yes, a used disk is erased if you type the end of its serial number. " \
+    "Without DIR, the command lists the disks and asks."
 #define HEALTH_CODES                                                                               \
     CHECK_CODES("Degraded: all files are readable, but action is needed.")                         \
     "4\tLost or down: some files cannot be read."
@@ -29,9 +30,10 @@ const struct cli_command cli_commands[] = {
       "and sets up the library (by default on /mnt/videos), a Samba share, the web page, alerts "
       "and a nightly mirror. Run it again to change an answer, or after an interruption; it keeps "
       "the files that you have edited.\n\n"
-      "Only a disk that reads as zeros is formatted, and no option overrides that. To reuse "
-      "another, copy its files off, and give it an empty XFS or ext4 file system with the label "
-      "vstack; /usr/share/doc/vstack/docs/guide/SETUP.md shows how.\n\n"
+      "The files of a disk with XFS, ext4 or btrfs can be kept, and moved into the library by a "
+      "service. A used disk is erased only if you choose it from the list on a terminal, see what "
+      "it holds, and type the end of its serial number; no option does that. "
+      "/usr/share/doc/vstack/docs/guide/SETUP.md has the rules.\n\n"
       "With --address it creates a cluster instead: certificates, a metadata replica, a node for "
       "each disk, and the mount. An existing library in --data is converted in place. See "
       "DEPLOYMENT.md.",
@@ -86,6 +88,11 @@ const struct cli_command cli_commands[] = {
       "nothing is left. After an interruption, the same command continues.",
       "vstackfs import --move --dry-run /mnt/disk1 /mnt/disk2 /mnt/videos\n"
       "vstackfs import /media/card/DCIM /mnt/videos/Holiday", .is_strict = true },
+    { "move", "[MOUNT]", cli_move, "--mount", "run the service vstack-move",
+      "Runs import --move for the disks whose files vstackfs setup has kept, and records the "
+      "progress for vstackfs status. Without such files it does nothing. To pause the service, "
+      "run systemctl disable --now vstack-move; to continue, systemctl enable --now vstack-move.",
+      "vstackfs move /mnt/videos", .operand_is_mount = true, .is_strict = true },
     { "export", "SOURCE DISK...", cli_export, "--move --dry-run --force --progress --yes --json",
       "copy or move files out to plain disks",
       "Spreads the contents of the directory SOURCE over the DISKs, and never overwrites. With "

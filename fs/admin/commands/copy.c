@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/list.h"
 #include "fs/admin/commands/cli.h"
+#include "fs/admin/commands/import_watcher.h"
 #include "fs/admin/commands/restore_owners.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/copy/restore.h"
@@ -17,26 +18,26 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DISK_BYTES_PER_S 100000000 /* assumed for the estimate of a dry run */
-#define REDRAW_NS        (500 * VS_NS_PER_MS)
-#define LOG_LINE_NS      (10 * VS_NS_PER_S) /* when standard error is no terminal */
+#define REDRAW_NS   (500 * VS_NS_PER_MS)
+#define LOG_LINE_NS (10 * VS_NS_PER_S) /* when standard error is no terminal */
 
 struct command {
     struct copy copy;
     const struct cli_args *args;
     struct vs_json *events[COPY_EVENTS]; /* with --json */
     struct cli_restore restore;
+    struct import_watcher *watcher; /* or NULL */
     int64_t started_ns, drawn_ns;
     uint64_t capacity;
     bool is_terminal, has_bar;
 };
 
-static atomic_bool is_stopped;
+static atomic_bool is_stopped, is_interrupted;
 
 static void stop(int signal_number)
 {
     (void)signal_number;
-    is_stopped = true;
+    is_stopped = is_interrupted = true;
 }
 
 static void erase_bar(struct command *m)
@@ -54,6 +55,8 @@ static void on_tick(struct copy *c)
     const double rate = (double)done * VS_NS_PER_S / (double)(now_ns - m->started_ns + 1);
     char cells[5][LINES_CELL_BYTES];
 
+    if (m->watcher != NULL)
+        m->watcher->on_progress(m->watcher, c);
     if ((!m->is_terminal && !m->args->progress) ||
         (m->drawn_ns != 0 && now_ns - m->drawn_ns < (m->is_terminal ? REDRAW_NS : LOG_LINE_NS)))
         return;
@@ -98,9 +101,9 @@ static uint64_t estimate_seconds(const struct copy *c)
 
     for (unsigned i = 0; i < count; i++) {
         disks += i > 0 && plain[i].pool != plain[i - 1].pool;
-        passes = plain[i].is_in_place ? 3 : passes;
+        passes = plain[i].is_in_place ? COPY_PASSES_IN_PLACE : passes;
     }
-    return c->bytes / DISK_BYTES_PER_S * passes / disks;
+    return copy_estimate_seconds(c->bytes, passes, disks);
 }
 
 static const char *unprotected_text(const struct copy *c)
@@ -252,6 +255,8 @@ static int execute(struct command *m)
     m->started_ns = vs_now_ns(&vs_clock_system);
     code = code != 0 ? code : copy_run(c);
     erase_bar(m);
+    if (m->watcher != NULL)
+        m->watcher->on_progress(m->watcher, c);
     if (empties_library)
         copy_trash_report(c);
     return code;
@@ -293,7 +298,8 @@ static int copy_scanned(struct command *m)
     return code;
 }
 
-static int run(const struct cli_args *a, enum task task, struct cli_restore restore)
+static int run(const struct cli_args *a, enum task task, struct cli_restore restore,
+               struct import_watcher *watcher)
 {
     const struct sigaction on_stop = { .sa_handler = stop, .sa_flags = SA_RESTART | SA_RESETHAND };
     struct command m = { .copy = { .is_import = task != TASK_EXPORT,
@@ -305,6 +311,7 @@ static int run(const struct cli_args *a, enum task task, struct cli_restore rest
                                    .is_stopped = &is_stopped },
                          .args = a,
                          .restore = restore,
+                         .watcher = watcher,
                          .is_terminal = isatty(STDERR_FILENO) };
     int code;
 
@@ -326,15 +333,23 @@ static int run(const struct cli_args *a, enum task task, struct cli_restore rest
 
 int cli_import(struct cli_args *a)
 {
-    return run(a, TASK_IMPORT, (struct cli_restore){ 0 });
+    return run(a, TASK_IMPORT, (struct cli_restore){ 0 }, NULL);
+}
+
+int cli_import_watched(const struct cli_args *a, struct import_watcher *w)
+{
+    const int code = run(a, TASK_IMPORT, (struct cli_restore){ 0 }, w);
+
+    w->was_interrupted = is_interrupted;
+    return code;
 }
 
 int cli_export(struct cli_args *a)
 {
-    return run(a, TASK_EXPORT, (struct cli_restore){ 0 });
+    return run(a, TASK_EXPORT, (struct cli_restore){ 0 }, NULL);
 }
 
 int cli_restore_mirror(const struct cli_args *a, struct cli_restore restore)
 {
-    return run(a, TASK_RESTORE, restore);
+    return run(a, TASK_RESTORE, restore, NULL);
 }

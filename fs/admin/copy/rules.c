@@ -152,3 +152,10 @@ bool copy_space_is_withheld(uint64_t deleted_bytes, int64_t returned_bytes,
 {
     return returned_bytes < (int64_t)(deleted_bytes / 2) && remaining_bytes > free_bytes;
 }
+
+uint64_t copy_estimate_seconds(uint64_t bytes, unsigned passes, unsigned disks)
+{
+    const uint64_t disk_bytes_per_s = 100000000;
+
+    return bytes / disk_bytes_per_s * passes / disks;
+}

@@ -46,6 +46,11 @@ bool copy_path_is_within(const char *path, const char *directory);
 /* Whether a relative path has no empty part, no "." and no "..". "" is plain. */
 bool copy_path_is_plain(const char *path);
 
+/* A move in place reads each byte, writes it, and reads it back, all on the same disks. */
+#define COPY_PASSES_IN_PLACE 3
+/* Estimate the duration at 100 MB/s for each of the plain disks. */
+uint64_t copy_estimate_seconds(uint64_t bytes, unsigned passes, unsigned disks);
+
 /* Whether a move in place must stop: deleting `deleted_bytes` has freed only `returned_bytes`, and
  * the `remaining_bytes` need more than the library's `free_bytes`. */
 bool copy_space_is_withheld(uint64_t deleted_bytes, int64_t returned_bytes,

@@ -79,7 +79,7 @@ struct step {
 
 extern const struct step step_library, step_accounts, step_nodes, step_group, step_defaults,
     step_samba, step_share, step_discovery, step_page, step_alerts, step_mirror, step_jellyfin,
-    step_people, step_former;
+    step_people, step_former, step_move;
 
 /* ---- state.c ---- */
 

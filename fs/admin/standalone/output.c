@@ -1,6 +1,7 @@
 /* output: the lines of the plan, and what setup prints at its end. */
 #include "fs/admin/standalone/impl.h"
 #include "meta/model/trash.h"
+#include "meta/report/verdict.h"
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,26 +25,34 @@ const char *standalone_sudo(void)
     return getenv("SUDO_USER") != NULL ? "sudo " : "";
 }
 
-static void print_import(const struct standalone *s, unsigned *number)
+static void print_move(const struct vs_json *move, unsigned *number)
 {
-    char node[MACHINE_PATH_BYTES], quoted[CLI_QUOTED_BYTES];
-    bool has_heading = false;
+    char why[VS_WHY_BYTES];
 
-    for (const struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
-        const char *directory = host_disk_directory(d);
+    if (move == NULL)
+        return;
+    if (unit_control("is-enabled", NULL, VERDICT_MOVE_UNIT, why) == 0)
+        printf("  %u. Follow the move of your files with vstackfs status. To pause it, run:\n"
+               "       %ssystemctl disable --now " VERDICT_MOVE_UNIT "\n",
+               ++*number, standalone_sudo());
+    else
+        printf("  %u. The files on your disks are unprotected. To move them in, run:\n"
+               "       %ssystemctl enable --now " VERDICT_MOVE_UNIT "\n",
+               ++*number, standalone_sudo());
+}
 
-        if (d->role != DISK_FOR_LIBRARY || strcmp(library_node_directory(d, node), directory) == 0)
-            continue;
-        if (!has_heading)
-            printf("  %u. The files on your disks are not in the library yet. Read\n"
-                   "     docs/guide/MIGRATION.md, and see what moving them in would do:\n"
-                   "       %svstackfs import --move --dry-run",
-                   ++*number, standalone_sudo());
-        has_heading = true;
-        printf(" %s", cli_quote(directory, quoted));
-    }
-    if (has_heading)
-        printf(" %s\n", s->mountpoint);
+/* Files that have not moved yet are what the plan has announced. */
+static bool has_unexpected_fault(const struct vs_json *status)
+{
+    const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+
+    if (strcmp(cli_text(status, "cause"), "files_unmoved") != 0)
+        return !cli_state_is(status, "ok");
+    for (; problem != NULL; problem = vs_json_next(problem))
+        if (!cli_state_is(problem, "ok") &&
+            strcmp(cli_text(problem, "cause"), "files_unmoved") != 0)
+            return true;
+    return false;
 }
 
 static void print_retention(const struct vs_json *status)
@@ -82,7 +91,7 @@ static void print_next_steps(const struct standalone *s, const struct vs_json *s
             "     and no mirror run completes. To see how to end it, run:\n"
             "       %svstackfs gc\n",
             ++number, standalone_sudo());
-    print_import(s, &number);
+    print_move(vs_json_get(status, "move"), &number);
     if (!access_is_granted(s))
         printf("  %u. The library has kept its permissions. To let the group " STANDALONE_GROUP
                " write, see\n     \"Local users\" in docs/guide/SHARING.md.\n",
@@ -118,7 +127,7 @@ int standalone_print_result(const struct standalone *s)
     printf("\n%s: %s: ", s->mountpoint, cli_text(status, "state"));
     cli_print_escaped(cli_text(status, "summary"));
     putchar('\n');
-    if (!cli_state_is(status, "ok")) {
+    if (has_unexpected_fault(status)) {
         printf("For the remedy, run: %svstackfs status\n", standalone_sudo());
         return CLI_DEGRADED;
     }

@@ -18,7 +18,7 @@ static const struct step *const steps[] = { &step_library, &step_accounts,  &ste
                                             &step_group,   &step_defaults,  &step_samba,
                                             &step_share,   &step_discovery, &step_page,
                                             &step_alerts,  &step_mirror,    &step_jellyfin,
-                                            &step_people,  &step_former };
+                                            &step_people,  &step_former,    &step_move };
 #define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
 
 /* ---- checks ---- */

@@ -87,6 +87,8 @@ int library_forecast(struct standalone *s)
 {
     VS_AUTO_FREE struct disk_command *c = calloc(1, sizeof(*c));
     CLI_AUTO_JSON struct vs_json *plan = NULL;
+    char data[CLI_SIZE_BYTES];
+    uint64_t used_bytes = 0;
 
     if (c == NULL)
         return standalone_fail(s, "out of memory");
@@ -98,7 +100,11 @@ int library_forecast(struct standalone *s)
             continue;
         snprintf(c->operands[i], MACHINE_PATH_BYTES, "%" PRIu64 "KiB", d->bytes >> 10);
         add_arguments(c, PROGRAM_ARGV(d->is_mounted ? host_disk_directory(d) : c->operands[i]));
+        used_bytes += d->used_bytes;
     }
+    snprintf(data, sizeof(data), "%" PRIu64 "KiB", used_bytes >> 10);
+    if (used_bytes > 0)
+        add_arguments(c, PROGRAM_ARGV("--data", data));
     if (program_run_json(c->argv, &plan, s->why) < 0)
         return -EINVAL;
     take_plan(s, plan);
@@ -212,10 +218,6 @@ static void library_print_plan(const struct standalone *s)
         standalone_print_line("", "with the scheme %s, so that your files fit", s->answers.scheme);
     if (s->is_too_small)
         standalone_print_line("", "your files will not all fit; add a disk, or see vstackfs plan");
-    if (!s->has_library &&
-        disk_choice_count(s->disks, DISK_FOR_LIBRARY, DISK_OFFER(DISK_FILES)) > 0)
-        standalone_print_line("",
-                              "in " NODE_DIR_HIDDEN " beside your files, which are not touched");
 }
 
 /* An interrupted setup may have left its short mount, alive or dead. */

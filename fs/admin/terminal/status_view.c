@@ -284,6 +284,8 @@ void status_view_facts(struct lines *l, const struct vs_json *status, int64_t no
     const struct vs_json *mirror = vs_json_first(vs_json_get(status, "mirrors"));
 
     add_tolerance(l, status);
+    if (has(status, "move"))
+        lines_add(l, "  %-9s %s", "", "only for the files that have moved into the library");
     add_space(l, vs_json_get(status, "space"), number(vs_json_get(status, "trash"), "bytes"));
     add_files(l, status);
     if (mirror == NULL && has(status, "files"))

@@ -12,6 +12,7 @@
 #include "fs/mount/report/cost.h"
 #include "fs/mount/report/failed_nodes.h"
 #include "fs/mount/report/mirrors.h"
+#include "fs/mount/report/move_record.h"
 #include "fs/mount/report/space.h"
 #include "fs/mount/start/metas.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
@@ -49,7 +50,7 @@ struct task {
     struct census_report count;
     int64_t lost_files;
     char setting[VS_WHY_BYTES];
-    struct vs_json *report, *failed_nodes, *machines;
+    struct vs_json *report, *failed_nodes, *machines, *move;
 };
 
 static struct task *task_of(struct timed_call *c)
@@ -65,6 +66,7 @@ static void task_free(struct timed_call *c)
     vs_json_free(t->report);
     vs_json_free(t->failed_nodes);
     vs_json_free(t->machines);
+    vs_json_free(t->move);
     free(t);
 }
 
@@ -115,6 +117,8 @@ static void run_disk_check(struct timed_call *c)
         t->status = write_check(fs->data_pinned, NULL);
         if (t->status == 0)
             t->status = write_check(meta, "acceptor/CURRENT");
+        if (t->status == 0)
+            t->move = move_record_report(fs->data_pinned);
     }
     t->is_full = t->status == 0 && meta_client_is_full(fs->meta);
 }
@@ -346,6 +350,8 @@ void evidence_collect(struct vsfs *fs, const struct report_reader *reader, bool 
         e->report = vs_json_object();
     f->data_disk_error = task_finish(disk, began_ns, EVIDENCE_METADATA_MS, &checked);
     f->is_data_disk_full = checked.is_full;
+    if (checked.move != NULL)
+        vs_json_set(e->report, "move", checked.move);
     (void)task_finish(change, began_ns, EVIDENCE_METADATA_MS, &checked);
     f->change_error = fs->change_error;
     f->log_stalled_s = fs->copy != NULL ? meta_copy_stalled_s(fs->copy) : 0;

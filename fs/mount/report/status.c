@@ -160,6 +160,7 @@ static void status_facts(struct vsfs *fs, const struct vs_json *report, struct v
         !f->is_cluster && access(MOUNT_UNIT_ANSWERS, F_OK) == 0 && mount_unit_has_process(getpid());
     f->mirrors = vs_json_get(report, "mirrors");
     f->full_folders = vs_json_get(report, "full_folders");
+    f->move = vs_json_get(report, "move");
     f->lost_paths = vs_json_get(report, "lost_files");
     f->space_warning = vs_json_get_text(vs_json_get(report, "space"), "warning");
     f->alert_error = alerts_setup_error(fs->alerts);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `vstackfs setup` on disks that are mounted and full of videos leads to the import, and starts none.
+# `vstackfs setup` on disks that are mounted and full of videos records them as unprotected, and with --yes starts no move.
 . "$(dirname "$0")/../nas_lib.sh"
 for n in 1 2 3 4; do
     new_disk old$n 1G
@@ -30,10 +30,15 @@ for n in 1 2 3 4; do nas cmp /case/video "/mnt/old $n/video$n"; done
 nas findmnt --verify
 
 echo "== the printed command works"
-command=$(grep -o 'vstackfs import --move --dry-run .*' "$WORK/out")
+command=$(grep -o 'systemctl enable --now vstack-move' "$WORK/out")
+equal move "$(nas_status '"\(.cause) \(.move.files_left) \(.move.running)"')" 'files_unmoved 8 false'
 nas_setup "${named[@]}"
 says 'nothing was changed'
-nas sh -ec "rm /mnt/old*/large*; $command; ${command/--dry-run/}"
+nas sh -ec 'rm /var/lib/vstack/move.json; sed -i "s/^PENDING=.*/PENDING=move/" /etc/vstack/setup.conf' # as after a kill
+nas_setup
+equal move "$(nas_status '"\(.move.sources | length) \(.move.files_left) \(.move.running)"')" '4 8 false'
+nas sh -ec "rm /mnt/old*/large*; $command"
+await "$PATIENCE_S" nas vstackfs status
 for n in 1 2 3 4; do nas cmp /case/video /mnt/videos/video$n; done
 
 echo "== a user is added later; port 8080 is taken"
