@@ -38,4 +38,12 @@ exec 3>>/mnt/nas/exported/note
 grep 'note: left: it was copied, but the server' /run/said
 diff <(attributes_of /mnt/client/source) <(attributes_of /mnt/videos/moved)
 [ -e /mnt/nas/exported/note ]
+
+echo "the recipe of the migration guide, whose last command notices one changed byte"
+bash -e "$WORK/pull" >/run/said
+grep -w yes /run/said | tail -n 1 | grep -v fits
+diff <(attributes_of /mnt/old-nas) <(attributes_of /mnt/videos/Movies)
+echo nose >/mnt/videos/Movies/note
+tail -n 1 "$WORK/pull" | bash >/run/said && exit 1
+grep note /run/said
 echo "all is well"

@@ -6,5 +6,7 @@ for tool in exportfs mount.nfs4; do
 done
 
 cp "$ROOT/tests/e2e/file_systems_lib.sh" "$WORK"
+sed -n '/^## Pull from another NAS/,/^## /p' "$ROOT/docs/guide/MIGRATION.md" | grep -E '^(mkdir|mount|vstackfs) ' |
+    sed "s|nas:/mnt/tank/movies|127.0.0.1:/source|; s|^vstackfs|$VSTACKFS|" >"$WORK/pull"
 truncate -s 1G "$WORK/nas.img" && mkfs.ext4 -q -J size=4 -T largefile "$WORK/nas.img"
 machine_run import_nfs_machine.sh
