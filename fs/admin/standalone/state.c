@@ -1,5 +1,6 @@
 /* state: what setup knows when it starts, and what it remembers in setup.conf. */
 #include "common/base/cleanup.h"
+#include "fs/admin/disks/erase.h"
 #include "fs/admin/standalone/impl.h"
 #include <stdio.h>
 #include <string.h>
@@ -87,6 +88,7 @@ void standalone_free(struct standalone *s)
     while (s->backup.count > 0)
         free(s->backup.folders[--s->backup.count].name);
     free(s->backup.folders);
+    disk_erasures_close(s->disks);
     free(s->disks);
     free(s);
 }
