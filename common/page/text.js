@@ -51,18 +51,25 @@ const link = new URLSearchParams(location.search).has("link") ? location.search.
 /** The address of a request: its path, and what proves that the viewer may ask for it. */
 export const address = (path) => (link ? `${path}${path.includes("?") ? "&" : "?"}${link}` : path);
 
-/** Ask the server for JSON. An error is the server's own sentence. */
+/** The error of a request that has got no response. */
+export const unreachable = () => new Error(navigator.onLine
+  ? "The server does not respond. Check the network, and whether the library is mounted." : "This device is offline.");
+
+/** The error of a response that is not OK, with the server's sentence and `code`. That of a proxy has neither. */
+export const refusal = (body) => Object.assign(
+  new Error(body?.error ?? "The server, or a proxy in front of it, has failed. Try again."), { code: body?.code });
+
+/** Ask the server for JSON. */
 export async function ask(path, signal) {
   let answer;
   try {
     answer = await fetch(address(path), { signal });
   } catch (error) {
-    if (error.name === "AbortError") throw error;
-    throw new Error("The server does not respond. Is the library still mounted?");
+    throw error.name === "AbortError" ? error : unreachable();
   }
   const body = await answer.json().catch(() => ({}));
   if (answer.status === 401) location.replace(`/sign-in.html${location.search}${location.hash}`);
-  if (!answer.ok) throw new Error(body.error ?? `The server returned HTTP ${answer.status}.`);
+  if (!answer.ok) throw refusal(body);
   return body;
 }
 

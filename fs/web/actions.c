@@ -224,8 +224,9 @@ static void node_answer(struct web *w, struct http_req *q)
     if (action_is(q, "add")) {
         is_ready = get_disk(q, &request.disk);
     } else if (has_node && action_is(q, "replace")) {
-        request.verb = HELPER_NODE_REPLACE;
-        is_ready = get_disk(q, &request.disk);
+        request.verb =
+            HELPER_NODE_REPLACE; /* The command's own check comes after the formatting. */
+        is_ready = web_node_is_dispensable(w, q) && get_disk(q, &request.disk);
     } else if (has_node && action_is(q, "remove")) {
         request.verb = HELPER_NODE_REMOVE;
         is_ready = people_confirm(q);

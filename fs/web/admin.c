@@ -1,5 +1,6 @@
 /* Maintenance, through the mount's control files:
  *
+ *   GET /api/node-check?node=n1 refuse if files need this node, which has failed
  *   POST /api/drain?node=n1     drain a node; with stop=1, use it again
  *   POST /api/scrub[?node=n1]   start a scrub
  *   GET /api/folder-settings    the folders that have a setting, with their usage
@@ -24,8 +25,9 @@
 
 /* ---- control commands ---- */
 
-/* Reply with the response that the mount has left in `fd`, or with the error `err`. */
-static void response_reply(struct http_req *q, int fd, int err)
+/* Return the response that the mount has left in `fd`. NULL: the request was answered, with the
+ * mount's refusal or with the error `err`. */
+static struct vs_json *response_read(struct http_req *q, int fd, int err)
 {
     struct vs_buf text = { 0 };
     struct vs_json *response = NULL;
@@ -36,21 +38,28 @@ static void response_reply(struct http_req *q, int fd, int err)
         r = vs_json_parse_report((const char *)text.data, text.len, &response);
     vs_buf_close(&text);
     error = vs_json_get_text(response, "error");
-    if (r == -EACCES) {
+    if (r == 0 && error == NULL)
+        return response;
+    if (r == -EACCES)
         http_reply_error(q, 403, "denied", "Only root and the owner of the mount may do this.");
-    } else if (r < 0) {
+    else if (r < 0)
         web_reply_error(q, r, ".vstack");
-    } else if (error != NULL) {
+    else
         http_reply_error(q, 409, "refused", "%s", error);
-        vs_json_free(response);
-    } else {
-        http_reply_header(q, "Cache-Control", "no-store");
-        http_reply_json(q, 200, response);
-    }
+    vs_json_free(response);
+    return NULL;
 }
 
-/* Send `command`, which is freed, to the mount, and reply with its response. */
-static void control_reply(struct web *w, struct http_req *q, struct vs_json *command)
+static void response_reply(struct http_req *q, struct vs_json *response)
+{
+    if (response == NULL)
+        return;
+    http_reply_header(q, "Cache-Control", "no-store");
+    http_reply_json(q, 200, response);
+}
+
+/* Send `command`, which is freed, to the mount. The result is that of response_read(). */
+static struct vs_json *control_ask(struct web *w, struct http_req *q, struct vs_json *command)
 {
     VS_AUTO_FD int fd = web_open(w, ".vstack/control", O_RDWR);
     VS_AUTO_FREE char *text = vs_json_print(command, false);
@@ -59,7 +68,12 @@ static void control_reply(struct web *w, struct http_req *q, struct vs_json *com
     vs_json_free(command);
     if (r == 0 && write(fd, text, strlen(text)) < 0)
         r = -errno;
-    response_reply(q, fd, r);
+    return response_read(q, fd, r);
+}
+
+static void control_reply(struct web *w, struct http_req *q, struct vs_json *command)
+{
+    response_reply(q, control_ask(w, q, command));
 }
 
 static struct vs_json *node_command(struct http_req *q, const char *verb)
@@ -70,6 +84,27 @@ static struct vs_json *node_command(struct http_req *q, const char *verb)
     if (http_req_query(q, "node") != NULL)
         vs_json_set_text(command, "id", http_req_query(q, "node"));
     return command;
+}
+
+bool web_node_is_dispensable(struct web *w, struct http_req *q)
+{
+    struct vs_json *response = control_ask(w, q, node_command(q, "node-check"));
+    const bool is_needed = vs_json_get(response, "needed") != NULL;
+    const bool is_dispensable = response != NULL && !is_needed;
+
+    if (is_needed)
+        http_reply_error(q, 409, "needed",
+                         "Some files would be lost without %.63s, so nothing was changed. Files "
+                         "can be given up only in a terminal.",
+                         http_req_query(q, "node"));
+    vs_json_free(response);
+    return is_dispensable;
+}
+
+static void node_check_answer(struct web *w, struct http_req *q)
+{
+    if (web_node_is_dispensable(w, q))
+        response_reply(q, vs_json_object());
 }
 
 static void drain_answer(struct web *w, struct http_req *q)
@@ -121,8 +156,11 @@ static void folders_answer(struct web *w, struct http_req *q)
 static void trash_reply(struct web *w, struct http_req *q, const struct trash_request *request)
 {
     VS_AUTO_FD int fd = web_open(w, ".vstack/" TRASH_FILE_NAME, O_RDONLY);
+    int r = fd;
 
-    response_reply(q, fd, fd < 0 ? fd : ioctl(fd, TRASH_IOCTL, request) < 0 ? -errno : 0);
+    if (fd >= 0)
+        r = ioctl(fd, TRASH_IOCTL, request) < 0 ? -errno : 0;
+    response_reply(q, response_read(q, fd, r));
 }
 
 static void trash_answer(struct web *w, struct http_req *q)
@@ -215,12 +253,17 @@ WEB_RUN(policy)
 WEB_RUN(undo)
 WEB_RUN(release)
 WEB_RUN(empty)
+WEB_RUN(node_check)
 WEB_RUN(drain)
 WEB_RUN(scrub)
 WEB_RUN(trash)
 WEB_RUN(restore)
 
 const struct http_route web_admin_routes[] = {
+    { .path = "/api/node-check",
+      .methods = HTTP_GET,
+      .begin = people_who_manage,
+      .run = node_check_run },
     { .path = "/api/drain", .methods = HTTP_POST, .begin = people_who_manage, .run = drain_run },
     { .path = "/api/scrub", .methods = HTTP_POST, .begin = people_who_manage, .run = scrub_run },
     { .path = "/api/folder-settings",

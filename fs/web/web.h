@@ -112,6 +112,10 @@ void web_reply_error(struct http_req *q, int err, const char *path);
 /* Return whether the trash would keep all files at and below `path`; false if that is unknown. */
 bool web_trash_keeps(const struct web *w, const char *path);
 
+/* Check that no file depends on the failed node that the query names. False: the request was
+ * answered. */
+bool web_node_is_dispensable(struct web *w, struct http_req *q);
+
 /* ---- routes of the parts ---- */
 
 extern const struct http_route web_file_routes[], web_frame_routes[], web_list_routes[],

@@ -1,5 +1,6 @@
 /* verdict_data: the rules about files that cannot be read, or have reduced redundancy. */
 #include "meta/report/verdict_impl.h"
+#include <stdio.h>
 
 #define LOSSES_SURVIVED 2 /* by a chunk on five nodes */
 
@@ -18,7 +19,28 @@ static bool seems_lost(const struct verdict_facts *f, unsigned down)
     return down > losses_survived;
 }
 
-/* No replacement is advised: the missing disks may be the only way back. */
+/* The last resort needs a count that has found the loss, and no sign that the data is still there.
+ * It names one disk, so that the user sees the state again before giving up the next. */
+static void add_last_resort(const struct verdict_facts *f, struct problem_list *p,
+                            const struct verdict_group *down)
+{
+    char lead[VERDICT_NAMES_BYTES];
+
+    if (f->count != VERDICT_COUNT_DONE || vs_json_get(down->node, "bucket") != NULL)
+        return;
+    for (const struct vs_json *n = vs_json_first(f->nodes); n != NULL; n = vs_json_next(n))
+        if (verdict_node_is_hidden(n))
+            return;
+    snprintf(lead, sizeof(lead),
+             "Only if no disk comes back, give up these files and replace %s; a mirror or the "
+             "originals can then bring them back. For %.63s,",
+             down->count > 1 ? "the disks one by one" : "the disk", down->first);
+    verdict_remedy_replace_disk(f, p, lead, down->node);
+    problem_add_command(p, " --give-up-files");
+    problem_set_action(p, "give-up", down->first);
+}
+
+/* The missing disks may be the only way back, so their return comes first. */
 static void add_missing_disks(const struct verdict_facts *f, struct problem_list *p,
                               const struct verdict_group *down)
 {
@@ -28,6 +50,7 @@ static void add_missing_disks(const struct verdict_facts *f, struct problem_list
     problem_add_consequence(p, "Do not format or discard any disk");
     verdict_name_nodes(f, p, down);
     verdict_remedy_return_nodes(f, p, down);
+    add_last_resort(f, p, down);
 }
 
 static void add_listing_remedy(const struct verdict_facts *f, struct problem_list *p)

@@ -6,11 +6,12 @@
 
 import os
 import pathlib
+import subprocess
 import sys
 
 from browser import Browser
 from web_check import check, check_readable
-from web_forms import ESCAPE, confirm, form_opens, press, select, shows
+from web_forms import ESCAPE, confirm, form_closes, form_opens, press, press_for_disk, screen, select, shows
 
 URL, MNT = sys.argv[1], pathlib.Path(os.environ["MNT"])
 
@@ -102,6 +103,36 @@ def lost(b):
     b.wait("return !document.querySelector('#player').open")
 
 
+def paste(b, pattern):
+    """Run the command that the card offers to copy, once it has this text."""
+    shows(b, ".problem .remedy", pattern)
+    command = b.run("return document.querySelector('.problem .remedy code').textContent")
+    subprocess.run(["bash", "-c", command], check=True, stdin=subprocess.DEVNULL,
+                   env={**os.environ, "PATH": f"{os.path.dirname(os.environ['VSTACKFS'])}:{os.environ['PATH']}"})
+
+
+def dead_disks(b):
+    """The page refuses before it touches a new disk, and its commands lead to a healthy library."""
+    text = b.run("return document.querySelector('.problem').innerText")
+    check("the order of the advice", text, 0 < text.find("cables") < text.find("Only if no disk comes back"))
+    for width, action in ((390, "replace"), (1280, "remove")):
+        screen(b, width)
+        press_for_disk(b, action, "n1")
+        form_opens(b, "Files need n1")
+        shows(b, "dialog.form .command", "--give-up-files")
+        check_readable(b, f"needed-{width}")
+        b.keys(ESCAPE)
+        form_closes(b)
+    error = b.run("return fetch('/api/node?action=replace&node=n1&sequence=1&serial=x', {method: 'POST'})"
+                  ".then((r) => r.json())")
+    check("the new disk is looked at first", error, error["code"] == "needed")
+    for node in ("n1", "n2", "n3"):
+        os.mkdir(f"{os.environ['DATA']}/nodes/{node}")
+        paste(b, f"node replace {node} ")
+    paste(b, "mirror --restore --damaged")
+    b.wait("return document.querySelector('.verdict').dataset.state === 'ok'")
+
+
 with Browser(1280, 900) as browser:
     for step in sys.argv[2:]:
-        {"overwritten": overwritten, "undo": undo, "moved": moved, "lost": lost}[step](browser)
+        globals()[step](browser)

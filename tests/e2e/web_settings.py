@@ -33,7 +33,7 @@ def make_blank(disk):
 def refusals(b):
     """The helper does not rely on the dialog."""
     devices = b.run("return fetch('/api/devices').then((r) => r.json())")["devices"]
-    check("the refused disks", devices, len(devices) == 4 and "Holidays" in str(devices))
+    check("the refused disks", devices, len(devices) == 5 and "Holidays" in str(devices))
     used = next(device for device in devices if "Holidays" in device["refusal"])
     for query, text in ((f"sequence={used['sequence']}&serial={used['serial']}", "not blank"),
                         (f"sequence={used['sequence']}&serial=another", "disconnected"),
@@ -92,10 +92,19 @@ def alerts(b):
     look(b, "settings")
 
 
+def late_refusal(b):
+    """A disk that was formatted is reported, even if the command then changes nothing."""
+    make_blank("spare")
+    disk = b.wait("return fetch('/api/devices').then((r) => r.json()).then((r) => r.devices.find((d) => d.blank))")
+    error = b.run("return fetch(arguments[0], {method: 'POST'}).then((r) => r.json())",
+                  f"/api/node?action=replace&node=n1&sequence={disk['sequence']}&serial={disk['serial']}")["error"]
+    check("the refusal", error, error.startswith("The new disk is now formatted") and "n1 is up" in error)
+
+
 with Browser(1366, 768, arguments=("--ignore-certificate-errors",)) as browser:
     browser.open(f"{sys.argv[1]}#storage")
     browser.wait("return document.activeElement.id === 'name'")
     browser.keys("anna" + TAB + "correct horse" + ENTER)
     shows(browser, ".problem", "Disk n3 is down")
-    for step in (refusals, replace, mirror, alerts):
+    for step in (refusals, replace, mirror, alerts, late_refusal):
         step(browser)

@@ -323,11 +323,30 @@ static int create_node(const struct cli_args *a, const char *name, const char *p
     return a->wait ? work_wait_node(a, WORK_REPLACE, node.name) : 0;
 }
 
-/* The same, where `operand` may also be a device, or NULL to ask for one. */
-static int create_node_on_disk(const struct cli_args *a, const char *name, const char *operand)
+/* Refuse a replacement that would lose files before its disk is formatted. `arg` is the command's
+ * struct cli_args. Returns the exit code. */
+static int check_replaced_node(void *arg)
+{
+    const struct cli_args *a = arg;
+    const struct node_change removal = { .name = a->rest[0],
+                                         .state = NS_NODE_GONE,
+                                         .is_dry_run = true };
+    CLI_AUTO_JSON struct vs_json *request = cli_request("node-check", "id", removal.name, NULL);
+    CLI_AUTO_JSON struct vs_json *answer = NULL;
+    struct ns_node node;
+
+    if (a->cluster != NULL)
+        return node_cluster_change(a->cluster, &removal, &node);
+    if (cli_command_ask(a->mount, request, &answer) != 0)
+        return 1;
+    return vs_json_get(answer, "needed") != NULL ? cli_fail("%s", cli_text(answer, "needed")) : 0;
+}
+
+/* The same as create_node(), where `operand` may also be a device, or NULL to ask for one. */
+static int create_node_on_disk(struct cli_args *a, const char *name, const char *operand)
 {
     char purpose[CLI_NAME_BYTES * 2] = "add it to the library";
-    struct disk_operands disk = { .purpose = purpose, .is_confirmed = a->yes };
+    struct disk_operands disk = { .purpose = purpose, .is_confirmed = a->yes, .arg = a };
     CLI_AUTO_JSON struct vs_json *status = NULL;
     const struct vs_json *old = NULL;
     int code;
@@ -341,6 +360,8 @@ static int create_node_on_disk(const struct cli_args *a, const char *name, const
         if (old == NULL)
             return cli_fail("there is no node %s; `vstackfs nodes` lists them", name);
         snprintf(purpose, sizeof(purpose), "rebuild %.*s on it", CLI_NAME_BYTES, name);
+        if (!a->give_up_files && (cli_state_is(old, "down") || cli_state_is(old, "readonly")))
+            disk.check_purpose = check_replaced_node;
     }
     if (operand == NULL)
         code = disk_operands_ask(&disk, &operand);

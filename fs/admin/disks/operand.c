@@ -40,6 +40,8 @@ static int prepare_chosen(struct disk_operands *o, bool is_named)
         return cli_fail("%s", why);
     if (is_named && !disks_need_preparation(o->list))
         return 0;
+    if (disks_count_blank(o->list) > 0 && o->check_purpose != NULL && o->check_purpose(o->arg) != 0)
+        return 1;
     if (!o->is_confirmed && !cli_can_ask()) {
         disks_print_plan(o->list);
         return cli_fail("nothing was changed; to carry this out, add --yes");

@@ -10,6 +10,9 @@
 struct disk_operands {
     const char *purpose; /* completes "Format DISK and ...?" */
     bool is_confirmed;   /* --yes */
+    /* NULL, or called before a blank disk is formatted. An exit code other than 0 prevents that. */
+    int (*check_purpose)(void *arg);
+    void *arg;
     /* Holds the mount points. The caller frees it, also after an error; NULL without a device. */
     struct disk_list *list;
 };

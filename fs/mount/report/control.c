@@ -8,10 +8,6 @@
  * .vstack/history  JSON: the metrics of the last hour, see fs/mount/report/history.h
  * .vstack/snapshots  is not listed, and is served by fs/mount/fuse/snapshot.h
  * .vstack/control  write one JSON command, then read the JSON answer on the same descriptor:
- *                  {"command":"node-replace","id":"n1","path":"/disk"}
- *                  {"command":"node-add","path":"/disk","domain":"room2"}: the answer has its "id"
- *                  {"command":"node-state","id":"n1","state":"in"|"draining"|"gone"}; this and
- *                  node-replace take "give_up_files":true
  *                  {"command":"inbox-publish","name":"film.mkv"}, {"command":"inbox-cancel",...}
  *                  {"command":"backup","path":"/elsewhere/FILE"}
  *                  {"command":"gc"}: list what collecting would remove; with "yes":true remove it;
@@ -28,7 +24,7 @@
  * fs/mount/alerts/alert.h
  *                  {"command":"wait-media"}: wait until every stored video is described
  *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
- *                  the commands of fs/mount/report/control_folder.h
+ *                  the commands of fs/mount/report/control_folder.h and control_node.h
  * Only root and the owner of the mount may open `control`. */
 #include "fs/mount/report/control.h"
 #include "common/base/cleanup.h"
@@ -43,6 +39,7 @@
 #include "fs/mount/report/control_command.h"
 #include "fs/mount/report/control_folder.h"
 #include "fs/mount/report/control_gc.h"
+#include "fs/mount/report/control_node.h"
 #include "fs/mount/report/drill.h"
 #include "fs/mount/report/history.h"
 #include "fs/mount/report/inbox_report.h"
@@ -51,14 +48,11 @@
 #include "fs/mount/report/run_workers.h"
 #include "fs/mount/report/status.h"
 #include "fs/mount/report/verify.h"
-#include "fs/mount/start/members.h"
-#include "fs/mount/start/store.h"
 #include "fs/mount/write/file_repair.h"
 #include "meta/client/root_attr.h"
 #include "meta/inventory/store_domains.h"
 #include "meta/prices/prices.h"
 #include "meta/tiering/redundancy_config.h"
-#include "node/directory/node_dir.h"
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -356,30 +350,6 @@ int control_read(struct control_file *f, uint64_t offset, size_t len, struct vs_
     return vs_buf_append(ret, f->text.data + offset, len, CONTROL_TEXT_BYTES_MAX);
 }
 
-static int control_node(struct vsfs *fs, const struct control_command *c, const struct vs_json *cmd,
-                        struct vs_json *answer, char *why)
-{
-    struct node_change change = { .name = c->verb != CONTROL_NODE_ADD ? c->id : NULL,
-                                  .place = c->verb != CONTROL_NODE_STATE ? c->path : NULL,
-                                  .domain = vs_json_get_text(cmd, "domain"),
-                                  .state = c->state };
-    char path[DATA_PATH_BYTES], hidden[DATA_PATH_BYTES];
-    struct ns_node node;
-    int r;
-
-    if (change.place != NULL)
-        change.place = node_dir_resolve(change.place, hidden);
-    (void)vs_json_get_bool(cmd, "give_up_files", &change.gives_up_files);
-    r = data_member_change(fs, &change, &node, why);
-    if (r < 0)
-        return r;
-    data_store_path(fs, &node, path);
-    vs_json_set_text(answer, "id", node.name);
-    vs_json_set_id(answer, "uuid", &node.uuid);
-    vs_json_set_text(answer, "path", path);
-    return r;
-}
-
 /* Begin the drill of this open file, or end it. */
 static int control_drill(struct vsfs *fs, struct control_file *f, bool ends,
                          const struct vs_json *cmd, struct vs_json *answer, char *why)
@@ -487,7 +457,9 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
     case CONTROL_NODE_REPLACE:
     case CONTROL_NODE_ADD:
     case CONTROL_NODE_STATE:
-        return control_node(fs, c, cmd, answer, why);
+        return control_node_change(fs, c, cmd, answer, why);
+    case CONTROL_NODE_CHECK:
+        return control_node_check(fs, c->id, answer, why);
     case CONTROL_INBOX_PUBLISH:
         return inbox_publish(fs, c->name);
     case CONTROL_INBOX_CANCEL:

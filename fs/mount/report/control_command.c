@@ -14,6 +14,7 @@ static const struct {
     [CONTROL_NODE_REPLACE] = { "node-replace", ID | PATH },
     [CONTROL_NODE_ADD] = { "node-add", PATH },
     [CONTROL_NODE_STATE] = { "node-state", ID | STATE },
+    [CONTROL_NODE_CHECK] = { "node-check", ID },
     [CONTROL_INBOX_PUBLISH] = { "inbox-publish", NAME },
     [CONTROL_INBOX_CANCEL] = { "inbox-cancel", NAME },
     [CONTROL_BACKUP] = { "backup", PATH },
@@ -107,5 +108,5 @@ bool control_command_is_for_page(const struct control_command *c, const struct v
         return vs_json_unknown_key(set, names, sizeof(names) / sizeof(names[0])) == NULL;
     if (c->verb == CONTROL_NODE_STATE)
         return c->state != NS_NODE_GONE;
-    return c->verb == CONTROL_SCRUB || c->verb == CONTROL_FOLDERS;
+    return c->verb == CONTROL_SCRUB || c->verb == CONTROL_FOLDERS || c->verb == CONTROL_NODE_CHECK;
 }

@@ -153,10 +153,11 @@ int data_member_change(struct vsfs *fs, const struct node_change *c, struct ns_n
                                       .create = create,
                                       .apply = apply,
                                       .stores = &fs->stores };
+    const bool stops_daemon = fs->metas != NULL && c->state == NS_NODE_GONE && !c->is_dry_run;
     int r = c->place != NULL ? data_dir_check_path(c->place, why) : 0;
     VS_LOCK_SCOPE(&one_at_a_time);
 
-    if (c->place != NULL ? fs->nodes != NULL : fs->metas != NULL && c->state == NS_NODE_GONE)
+    if (c->place != NULL ? fs->nodes != NULL : stops_daemon)
         return vs_explain(-EOPNOTSUPP, why,
                           "the nodes of a cluster are separate processes, which a mount cannot "
                           "start or stop; run this command with --cluster %.300s",

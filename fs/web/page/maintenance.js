@@ -1,10 +1,12 @@
 // The actions of the Storage view, their dialogs, and the results of the last check and drill.
+import { copyButton } from "./copy.js";
 import { chooseDisk } from "./disk-choice.js";
 import { machineOf, OBJECT_STORAGE, THIS_MACHINE } from "./disks.js";
-import { messageOf, post, showForm } from "./forms.js";
+import { messageOf, post, showForm, showSheet } from "./forms.js";
 import { ask, bytes, count, make } from "./text.js";
 
 /** @typedef {import("./disks.js").Disk} Disk */
+/** @typedef {import("./verdict.js").Problem} Problem */
 /** @typedef {{state: string, error?: string, report?: {passed: boolean, faults: string[], reads_failed: number,
  *   rebuilt_bytes: number}}} Drill */
 /** @typedef {{state: string, error?: string, report?: {files: {path: string, state: string}[]}}} Check */
@@ -62,6 +64,22 @@ async function addDisk(all) {
   return result;
 }
 
+/** Resolves to whether files need this disk. If so, it has shown what to do instead of replacing or removing it.
+ * @param {Disk} disk
+ * @param {Problem[]} problems */
+async function explainIfNeeded(disk, problems) {
+  const refusal = await ask(`/api/node-check?node=${encodeURIComponent(disk.id)}`).then(() => "", (error) => {
+    if (error.code !== "needed") throw error;
+    return messageOf(error);
+  });
+  if (!refusal) return false;
+  const remedies = problems.find(({ cause }) => cause === "chunks_lost")?.remedies ?? [];
+  const steps = remedies.slice(0, remedies.findIndex(({ action }) => action === "give-up") + 1).flatMap(({ text, command }) => [text,
+    command ? make("div", { className: "remedy" }, make("code", { className: "command", textContent: command }), copyButton("Copy command")) : ""]);
+  await showSheet(`Files need ${disk.id}`, [refusal, ...steps]);
+  return true;
+}
+
 /** Resolves to a sentence about the result, or "".
  * @param {Disk} old
  * @param {Disk[]} all */
@@ -84,7 +102,9 @@ async function replaceDisk(old, all) {
     async use(disk) {
       result ||= (await post(`/api/node?action=${drains ? "add" : "replace"}&node=${node}&${disk}`)).message;
       if (!drains) return;
-      await post(`/api/drain?node=${node}`);
+      await post(`/api/drain?node=${node}`).catch((error) => {
+        throw new Error(`${result}. But the drain of ${old.id} has not started: ${messageOf(error)}`);
+      });
       result += `. ${old.id} is being drained; when it is empty, choose “Remove” in its menu.`;
     } });
   return result;
@@ -101,14 +121,16 @@ export function maintenanceResults(drill, check) {
 /** Ask for confirmation, and run the action of a button. Resolves to a sentence about the result, or "".
  * @param {string} action
  * @param {string} node
- * @param {Disk[]} disks */
-export async function runAction(action, node, disks) {
+ * @param {Disk[]} disks
+ * @param {Problem[]} problems */
+export async function runAction(action, node, disks, problems) {
   const query = node ? `node=${encodeURIComponent(node)}` : "";
   let result = "";
   const disk = disks.find(({ id }) => id === node);
-  if (action === "add") return addDisk(disks).catch(messageOf);
-  if (action === "replace") return disk ? replaceDisk(disk, disks).catch(messageOf) : `${node} is no longer a disk of this library.`;
-  if (action === "check") return post("/api/check").then(() => "", messageOf);
+  if (disk && ["replace", "remove"].includes(action) && await explainIfNeeded(disk, problems)) return "";
+  if (action === "add") return addDisk(disks);
+  if (action === "replace") return disk ? replaceDisk(disk, disks) : `${node} is no longer a disk of this library.`;
+  if (action === "check") return post("/api/check").then(() => "");
   if (action === "trash") {
     location.hash = "#trash";
   } else if (action === "remove" || action === "acknowledge") {
@@ -118,7 +140,7 @@ export async function runAction(action, node, disks) {
       async submit() { result = (await post(`/api/node?action=${action}&${query}`)).message; } });
   } else if (action === "drain") {
     await showForm({ title: `Drain ${node}?`, verb: "Drain", isDangerous: true, submit: () => post(`/api/drain?${query}`),
-      content: [`New videos are no longer stored on ${node}, and its data moves to the other disks. Videos stay readable. You can stop at any time.`] });
+      content: [`New videos are no longer stored on ${node}, and its data moves to the other disks, as far as they can take it. Videos stay readable. You can stop at any time.`] });
   } else if (action === "use") {
     await showForm({ title: `Use ${node} again?`, verb: "Use the disk", submit: () => post(`/api/drain?${query}&stop=1`),
       content: [`${node} will store new videos again.`] });

@@ -20,6 +20,8 @@ let isVisible = false;
 let manages = false;
 /** @type {import("./disks.js").Disk[]} */
 let disks = [];
+/** @type {import("./verdict.js").Problem[]} */
+let problems = [];
 /** @type {{at: number, status: Status | null}} */
 let full = { at: -Infinity, status: null };
 let past = { at: -Infinity, samples: [] };
@@ -34,7 +36,8 @@ async function recentSamples() {
  * @param {Status} status */
 async function addLostFiles(status) {
   if (status.state !== "lost" || !status.problems || status.problems[0].files) return;
-  if (performance.now() - full.at > HEALTH_PAUSE_MS) full = { at: performance.now(), status: await ask("/api/status").catch(() => null) };
+  const hasOtherDisks = String(full.status?.problems?.[0]?.nodes) !== String(status.problems[0].nodes); // Its command would be outdated.
+  if (performance.now() - full.at > (hasOtherDisks ? PAUSE_MS : HEALTH_PAUSE_MS)) full = { at: performance.now(), status: await ask("/api/status").catch(() => null) };
   if (full.status?.state !== "lost" || !full.status.problems) return;
   status.problems[0] = full.status.problems[0];
   status.summary = full.status.summary;
@@ -57,6 +60,7 @@ async function build() {
   for (const file of check?.report?.files ?? []) file.path = file.path.replace(`${status.mountpoint}/`, "");
   await addLostFiles(status);
   disks = status.nodes ?? [];
+  problems = status.problems ?? [];
   showHealth(status);
   return make("div", {}, overview(status), maintenanceResults(drill, check), diskGroups(disks, status.repair ?? {}),
     activity(status, inbox), details(status, samples));
@@ -82,7 +86,7 @@ section.addEventListener("click", async ({ target }) => {
   } else if (disk && action === "details") {
     showDiskDetails(disk);
   } else {
-    announce(await runAction(action, node, disks));
+    announce(await runAction(action, node, disks, problems).catch(messageOf));
     refresh();
   }
 });
@@ -105,9 +109,9 @@ export function hideStorage() {
 }
 
 /** @param {import("./verdict.js").Verdict} status */
-function showHealth({ state, problems = [] }) {
+function showHealth({ state, problems: all = [] }) {
   const badge = byId("health");
-  const shown = Math.max(problems.length, state === "ok" ? 0 : 1);
+  const shown = Math.max(all.length, state === "ok" ? 0 : 1);
   badge.dataset.state = state;
   badge.hidden = shown === 0;
   badge.replaceChildren(String(shown), make("span", { className: "unseen", textContent: shown === 1 ? " problem" : " problems" }));

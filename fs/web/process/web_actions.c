@@ -60,6 +60,21 @@ static int find_directory(const char *mountpoint, const struct helper_disk *disk
     return disk_offer_prepare(disk->sequence, disk->serial, role, ret, why);
 }
 
+/* The step that has failed may say that it has changed nothing. Returns `err`. */
+static int report_prepared_disk(int err, const struct helper_disk *disk, const char *directory,
+                                char *why)
+{
+    char failure[VS_WHY_BYTES];
+
+    if (err >= 0 || disk->sequence == 0)
+        return err;
+    memcpy(failure, why, sizeof(failure));
+    return vs_explain(err, why,
+                      "The new disk is now formatted, and mounted at %.100s. The next step has "
+                      "failed: %.1200s",
+                      directory, failure);
+}
+
 /* ---- commands ---- */
 
 static int run_for_message(const char *const argv[], struct vs_json *result, char *why)
@@ -86,12 +101,12 @@ static int change_node(const char *mountpoint, const char *subcommand,
             return vs_explain(-EINVAL, why, "there is no such node");
         *operand++ = id;
     }
-    if (request->verb == HELPER_NODE_ADD || request->verb == HELPER_NODE_REPLACE) {
-        if (find_directory(mountpoint, &request->disk, DISK_FOR_LIBRARY, directory, why) < 0)
-            return -EINVAL;
-        *operand = directory;
-    }
-    return run_for_message(argv, result, why);
+    if (request->verb != HELPER_NODE_ADD && request->verb != HELPER_NODE_REPLACE)
+        return run_for_message(argv, result, why);
+    if (find_directory(mountpoint, &request->disk, DISK_FOR_LIBRARY, directory, why) < 0)
+        return -EINVAL;
+    *operand = directory;
+    return report_prepared_disk(run_for_message(argv, result, why), &request->disk, directory, why);
 }
 
 static int run_drill(const char *mountpoint, uint64_t seconds, struct vs_json **ret, char *why)
@@ -119,7 +134,8 @@ static int change_settings(const char *mountpoint, const struct helper_request *
     case HELPER_MIRROR_DISK:
         if (find_directory(mountpoint, &request->disk, DISK_FOR_MIRROR, directory, why) < 0)
             return -EINVAL;
-        return settings_set_mirror(directory, why);
+        return report_prepared_disk(settings_set_mirror(directory, why), &request->disk, directory,
+                                    why);
     case HELPER_MIRROR_HOUR:
         return settings_set_mirror_hour(request->number, why);
     case HELPER_MIRROR_RUN:

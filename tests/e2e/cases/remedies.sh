@@ -93,7 +93,7 @@ cured_by too_few_nodes cancel_drains
 for node in "${nodes[@]}"; do vs node use "$node" --mount "$MNT"; done
 await "$PATIENCE_S" status_is .state ok
 
-echo "== files that cannot be read are named first, and no replacement is advised"
+echo "== files that cannot be read are named first, and a replacement is only the last resort"
 for n in 1 2 3; do
     mount_empty_disk "-away$n"
     mv "$D$n"/* "$D-away$n"
@@ -101,7 +101,8 @@ done
 await "$PATIENCE_S" status_is .summary '1 file cannot be read'
 status_text >"$WORK/said"
 finds -xF '  - Family films/video' "$WORK/said"
-refute finds -E 'node (replace|remove)' "$WORK/said"
+equal "the order of the remedies" "$(problems_of chunks_lost | jq -r '[.[].remedies[] | .action // "return"] | join(" ")')" "return give-up check"
+refute finds -P 'node (replace|remove)(?!.* --give-up-files$)' "$WORK/said"
 return_disks() { for n in 1 2 3; do umount -l "$D$n" && mount --bind "$D-away$n" "$D$n"; done; }
 cured_by chunks_lost return_disks
 await "$PATIENCE_S" status_is .state ok

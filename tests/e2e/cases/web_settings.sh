@@ -7,10 +7,10 @@ export PYTHONPATH=$ROOT/tests/e2e WORK DISKS
 missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 [ -z "$missing" ] || skip "there is no $missing"
 
-for name in a b c d e used new backup; do new_disk $name; done
+for name in a b c d e used new backup spare; do new_disk $name; done
 mkfs.ext4 -q -L Holidays "$DISKS/used"
 untouched=$(changes_of used)
-for name in new backup; do printf x | dd of="$DISKS/$name" conv=fsync status=none; done # until the browser's test needs them
+for name in new backup spare; do printf x | dd of="$DISKS/$name" conv=fsync status=none; done # until the browser's test needs them
 nas_install nas
 nas systemctl set-environment VSTACK_TEST_DISKS="$VSTACK_TEST_DISKS"
 nas cp /case/bin/udevadm /usr/sbin

@@ -306,6 +306,31 @@ static void what_cannot_be_read_comes_first(void **state)
     check(x, "lost", "chunks_lost", "disks n1, n2, n3, which are down");
 }
 
+static bool advises_to_give_up(const struct fixture *x)
+{
+    struct verdict v;
+
+    verdict_make(&x->f, NULL, &v);
+    return strstr(v.advice, "--give-up-files") != NULL;
+}
+
+static void only_a_counted_loss_without_a_hidden_disk_may_be_given_up(void **state)
+{
+    struct fixture *x = *state;
+
+    for (unsigned i = 1; i <= 3; i++)
+        node_set(x, i, "state", "down");
+    x->f.lost_files = 3;
+    x->f.chunks_lost = 40;
+    x->f.has_managed_disks = true;
+    check(x, "lost", "chunks_lost", "`vstackfs node replace n1 --give-up-files`");
+    x->f.count = VERDICT_COUNT_PENDING;
+    assert_false(advises_to_give_up(x));
+    x->f.count = VERDICT_COUNT_DONE;
+    node_set(x, 3, "hidden_by", "/mnt/disk3");
+    assert_false(advises_to_give_up(x));
+}
+
 static void replicas_must_follow_a_leader(void **state)
 {
     struct fixture *x = *state;
@@ -454,6 +479,7 @@ int main(void)
         RULE(each_problem_is_listed_and_a_consequence_of_another_is_not),
         RULE(a_name_can_neither_forge_a_line_nor_change_a_command),
         RULE(what_cannot_be_read_comes_first),
+        RULE(only_a_counted_loss_without_a_hidden_disk_may_be_given_up),
         RULE(replicas_must_follow_a_leader),
         RULE(remarks_leave_the_state_ok),
         RULE(an_expiring_certificate_is_added_to_any_cause),
