@@ -31,6 +31,7 @@
     FILE(restore_js, "fs/web/page/", "restore.js")                                                 \
     FILE(settings_js, "fs/web/page/", "settings.js")                                               \
     FILE(lost_js, "fs/web/page/", "lost.js")                                                       \
+    FILE(damaged_js, "fs/web/page/", "damaged.js")                                                 \
     FILE(grants_js, "fs/web/page/", "grants.js")                                                   \
     FILE(people_js, "fs/web/page/", "people.js")                                                   \
     FILE(forms_js, "fs/web/page/", "forms.js")                                                     \

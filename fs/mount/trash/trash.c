@@ -2,6 +2,7 @@
 #include "fs/mount/trash/trash.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "common/os/min_timeout.h"
 #include "fs/mount/trash/admin.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_keeper.h"
@@ -11,6 +12,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#define DELETION_PAUSE_MS 2000 /* the longest one between two steps of a recursive deletion */
 
 static const char *cause_text(enum trash_hold cause)
 {
@@ -53,11 +56,54 @@ static bool is_shown(struct plan *p, const struct trash_record *t)
            (!is_link || plan_getattr(p, t->ino, &attr) == 0);
 }
 
+/* The log has no record of a recursive deletion, only of its steps. */
+struct deletion {
+    const struct trash_record *with; /* the removal of its directory, if that is one deletion */
+    struct deletion *top;            /* of the topmost such directory, or itself */
+    struct ns_time began;            /* in `top`: the time of the earliest step */
+};
+
+/* A slow machine pauses for longer. */
+static bool is_pause(struct ns_time from, struct ns_time to)
+{
+    const int64_t ms = (to.s - from.s) * 1000 + ((int64_t)to.ns - from.ns) / VS_NS_PER_MS;
+
+    return ms > vs_timeout_ms(DELETION_PAUSE_MS);
+}
+
+/* Return an element for each record. A removal belongs to that of its directory if the removals
+ * between them have no pause. */
+static const struct deletion *find_deletions(struct plan *p)
+{
+    struct deletion *all = plan_alloc(p, (p->record_count + 1) * sizeof(*all));
+
+    for (size_t n = p->record_count; all != NULL && n-- > 0;) {
+        const struct trash_record *t = &p->records[n];
+        const bool is_step = t->kind == TRASH_REMOVED && t->place.dir != 0;
+        const struct plan_dir *dir = is_step ? plan_dir(p, t->place.dir) : NULL;
+        struct deletion *top;
+
+        all[n] = (struct deletion){ .top = &all[n], .began = t->time };
+        if (dir == NULL || dir->removed == NULL || dir->removed <= t)
+            continue;
+        top = all[dir->removed - p->records].top;
+        if (is_pause(t->time, top->began))
+            continue;
+        all[n] = (struct deletion){ .with = dir->removed, .top = top };
+        top->began = t->time;
+    }
+    return all;
+}
+
 static void run_list(struct plan *p, struct vs_json *list)
 {
     static const char *const classes[] = { "unexamined", "routine", "replaced", "last_copy" };
+    const struct deletion *deletions = find_deletions(p);
 
+    if (deletions == NULL)
+        return;
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
+        const struct trash_record *directory = deletions[t - p->records].with;
         const uint8_t hold = trash_hold_of(&p->state, t);
         /* A held record outlives its snapshot. */
         const bool has_snapshot = t->seq >= p->oldest_snapshot_seq &&
@@ -72,6 +118,8 @@ static void run_list(struct plan *p, struct vs_json *list)
         vs_json_set_u64(j, "id", t->seq);
         vs_json_set_text(j, "type", S_ISDIR(t->mode) ? "directory" : "file");
         vs_json_set_text(j, "change", t->kind == TRASH_REMOVED ? "deleted" : "overwritten");
+        if (directory != NULL && is_shown(p, directory))
+            vs_json_set_u64(j, "deleted_with", directory->seq);
         vs_json_set_u64(j, "time_s", (uint64_t)t->time.s);
         vs_json_set_u64(j, "size", t->size);
         vs_json_set_u64(j, "uid", t->uid);

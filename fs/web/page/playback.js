@@ -1,5 +1,6 @@
 // Plays one video: tries the methods that tracks.js finds, best first, and shows the controls below the picture. If
 // none works, it says why and offers another player.
+import { offerEarlierVersion } from "./damaged.js";
 import { externalPanel } from "./external.js";
 import { isAudio } from "./kinds.js";
 import { explainIfLost } from "./lost.js";
@@ -29,6 +30,7 @@ export class Playback {
   /** @type {Track | undefined} */
   #audio;
   #hasPicture = false;
+  #isUnrecognized = false; // The server has found no video in it.
   #reason = ""; // to show if no method is left
   #time; // the position, which outlasts a change of method
   #hasDecoded = false;
@@ -90,6 +92,7 @@ export class Playback {
       // The server parses only video containers, and may be busy or lack libavformat. The browser can still try.
       this.#methods = ["direct"];
       this.#hasPicture = !isAudio(path);
+      this.#isUnrecognized = this.#hasPicture && !this.#entry.isVersion;
       this.#reason = this.#hasPicture ? info.trouble ?? "" : "This browser cannot play this audio file.";
     }
     this.#tryNext(true);
@@ -153,15 +156,16 @@ export class Playback {
     this.#video.load(); // ends the download
   }
 
-  /** No other player can help a file whose data is missing.
+  /** No other player can help a file whose data is missing, or was overwritten.
    * @param {string} reason */
   async #giveUp(reason) {
     const { signal } = this.#attempt = new AbortController();
     const lost = await explainIfLost(this.#entry.path);
+    const advice = lost ?? (this.#isUnrecognized ? await offerEarlierVersion(this.#entry.path) : null);
     if (signal.aborted) return;
     this.#external.hidden = lost !== null;
-    if (lost) {
-      this.#note.replaceChildren(...lost);
+    if (advice) {
+      this.#note.replaceChildren(...advice);
       this.#note.hidden = false;
       return;
     }

@@ -1,4 +1,4 @@
-// The trash: what was deleted or overwritten, the newest first, with a deleted folder as one row.
+// The trash: what was deleted or overwritten, the newest first. A row is one deletion, and restores just that.
 import { announce, button, byId, iconButton, messageOf, post, showForm } from "./forms.js";
 import { isPerson } from "./grants.js";
 import { icon } from "./icons.js";
@@ -30,41 +30,37 @@ const sizeOf = (/** @type {Item[]} */ items) => filesOf(items).reduce((sum, item
 const isHeld = (/** @type {Group} */ { top, inside }) => [top, ...inside].some((item) => item.hold);
 const boxes = () => /** @type {HTMLInputElement[]} */ ([...list.querySelectorAll("tbody input")]);
 
-/** Put each item into the group of the topmost deleted folder above it.
- * @param {Item[]} items */
+/** Put each item into the group of the topmost folder that it was deleted with.
+ * @param {Item[]} items the oldest first */
 function groupsOf(items) {
-  // A path is shown with its newest entry, and with its newest held one, which may be the last good version.
-  const held = new Map(items.filter((item) => item.hold).map((item) => [exactPath(item), item]));
-  const newest = new Map(items.map((item) => [exactPath(item), item]));
+  const itemOf = new Map(items.map((item) => [item.id, item]));
+  // Of the versions of a path, the newest is shown, and the newest held one, which may be the last good one.
+  const versions = items.filter((item) => item.change !== "deleted");
+  const newestOf = (/** @type {Item[]} */ some) => new Map(some.map((item) => [exactPath(item), item])).values();
+  const shownVersions = new Set([...newestOf(versions), ...newestOf(versions.filter((item) => item.hold))]);
   /** @type {Map<Item, Group>} */
   const groups = new Map();
-  for (const [path, item] of newest) {
+  for (const item of items.filter((one) => one.change === "deleted" || shownVersions.has(one))) {
     let top = item;
-    for (let above = folderOf(path); above; above = folderOf(above)) {
-      const folder = newest.get(above);
-      if (folder?.type === "directory" && folder.time_s >= item.time_s) top = folder;
-    }
+    for (let above = itemOf.get(item.deleted_with); above; above = itemOf.get(above.deleted_with)) top = above;
     if (!groups.has(top)) groups.set(top, { top, inside: [] });
     if (top !== item) groups.get(top)?.inside.push(item);
   }
-  for (const [path, item] of held)
-    if (item !== newest.get(path)) groups.set(item, { top: item, inside: [] });
-  return [...groups.values()].reverse().sort((a, b) => b.top.time_s - a.top.time_s);
+  return [...groups.values()].sort((a, b) => b.top.time_s - a.top.time_s || Number(b.top.id) - Number(a.top.id));
 }
 
 // ---- the selection ----
 
-/** A file of a selected folder is left out, because restoring it again would bring back an older version. */
+/** A file of a selected folder is left out, because it returns with that. */
 function selected() {
   const groups = boxes().filter((box) => box.checked).flatMap((box) => groupOf.get(box) ?? []);
   const covered = new Set(groups.flatMap((group) => group.inside));
   return groups.filter((group) => !covered.has(group.top));
 }
 
-/** A file comes back in the version that its row shows.
- * @param {Group} group
+/** @param {Group} group
  * @returns {import("./restore.js").Target} */
-const targetOf = ({ top }) => ({ path: exactPath(top), ids: top.type === "directory" || top.id === undefined ? undefined : [top.id, top.id] });
+const targetOf = ({ top, inside }) => ({ path: exactPath(top), ids: [Number((inside[0] ?? top).id), Number(top.id)] });
 
 async function restoreSelected() {
   if (isRestoring) return;

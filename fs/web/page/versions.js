@@ -7,7 +7,7 @@ import { ask, bytes, count, make } from "./text.js";
 import { viewPhotos } from "./viewer.js";
 
 /** @typedef {{id?: number, path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
- *   snapshot?: string, class?: string}} Item */
+ *   snapshot?: string, class?: string, deleted_with?: number}} Item */
 /** @typedef {{path: string, path_hex?: string, action: string, was?: string, error?: string, name_taken?: boolean, last_copy?: boolean}} Change */
 
 const PREVIEW_ROWS = 100;
