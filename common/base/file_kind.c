@@ -126,22 +126,38 @@ size_t file_video_stem(const char *name, size_t len)
     return file_kind_of(name, len) == FILE_KIND_VIDEO ? file_stem_bytes(name, len) : 0;
 }
 
-/* "-poster", "-fanart-2", "-fanart2" or "-1" */
-static bool is_artwork_suffix(const char *suffix, size_t len)
+/* "poster", "fanart-2" or "fanart2". A number alone is more often that of a photo. */
+static bool is_artwork_word(const char *text, size_t len)
 {
-    static const char *const words[] = { "-art",      "-backdrop",  "-background", "-banner",
-                                         "-clearart", "-clearlogo", "-cover",      "-disc",
-                                         "-discart",  "-fanart",    "-keyart",     "-landscape",
-                                         "-logo",     "-poster",    "-squareart",  "-thumb",
+    static const char *const words[] = { "art",      "backdrop",  "background", "banner",
+                                         "clearart", "clearlogo", "cover",      "disc",
+                                         "discart",  "fanart",    "keyart",     "landscape",
+                                         "logo",     "poster",    "squareart",  "thumb",
                                          NULL };
     size_t digits = 0;
 
     for (; digits < ARTWORK_DIGITS_MAX && len > 0; digits++, len--)
-        if (suffix[len - 1] < '0' || suffix[len - 1] > '9')
+        if (text[len - 1] < '0' || text[len - 1] > '9')
             break;
-    if (digits > 0 && len > 0 && suffix[len - 1] == '-' && --len == 0)
+    if (digits > 0 && len > 0 && text[len - 1] == '-')
+        len--;
+    return is_one_of(text, len, words);
+}
+
+/* What follows the stem of the video, up to the extension: "", "-poster", ".cover", or the same
+ * after the video's own extension, as in Film.mkv.jpg. */
+static bool is_artwork_suffix(const char *name, size_t stem, size_t dot)
+{
+    size_t end = stem + 1;
+
+    while (end < dot && name[end] != '.' && name[end] != '-')
+        end++;
+    if (stem < dot && file_video_stem(name, end) == stem)
+        stem = end;
+    if (stem == dot)
         return true;
-    return is_one_of(suffix, len, words);
+    return (name[stem] == '-' || name[stem] == '.') &&
+           is_artwork_word(name + stem + 1, dot - stem - 1);
 }
 
 bool file_is_folder_artwork(const char *name, size_t len)
@@ -177,8 +193,7 @@ static bool ends_in_artwork_word(const char *name, size_t stem)
 {
     const char *dash = memrchr(name, '-', stem);
 
-    return dash != NULL && isalpha((unsigned char)dash[1]) &&
-           is_artwork_suffix(dash, (size_t)(name + stem - dash));
+    return dash != NULL && is_artwork_word(dash + 1, (size_t)(name + stem - dash - 1));
 }
 
 bool file_may_be_photo(const char *name, size_t len, bool is_beside_mov)
@@ -203,10 +218,9 @@ bool file_is_sidecar(const char *name, size_t len, size_t stem)
     kind = file_kind_of(name, len);
     if (kind < FILE_KIND_AUDIO)
         return false;
-    if (kind == FILE_KIND_IMAGE && name[stem] == '.') /* Film.0001.png is of an image sequence. */
-        return name[stem + 1] < '0' || name[stem + 1] > '9';
+    if (kind == FILE_KIND_IMAGE)
+        return is_artwork_suffix(name, stem, dot);
     return name[stem] == '.' ||
-           (kind == FILE_KIND_IMAGE && is_artwork_suffix(name + stem, dot - stem)) ||
            (kind == FILE_KIND_METADATA && dot - stem == 3 && memcmp(name + stem, "M0", 2) == 0);
 }
 

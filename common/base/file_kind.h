@@ -3,7 +3,7 @@
  * A sidecar file has the name of its video without the extension (the stem), then a suffix:
  *
  *   Film.srt  Film.default.en.forced.ass  Film.English Commentary.en.mp3   any tags between dots
- *   Film-poster.jpg  Film-fanart-2.jpg  Film-1.jpg                         artwork
+ *   Film.jpg  Film-poster.jpg  Film-fanart-2.jpg                           artwork
  *   C0001M01.XML                                                           Sony cameras
  *
  * The tags are those of Jellyfin ("External Subtitles and Audio Tracks"), which include those of

@@ -3,16 +3,20 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/os/conf.h"
 #include "common/text/name_fold.h"
 #include "common/text/name_order.h"
 #include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include <dirent.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/xattr.h>
 
 /* Two changes within one tick of a clock have the same ctime. */
 #define CATALOG_SETTLE_NS VS_NS_PER_S
+#define LIVE_CLIP_MS_MAX 6000 /* twice the usual length */
 
 /* NOLINTBEGIN(misc-no-recursion) */
 
@@ -171,6 +175,52 @@ int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir 
     if (r == 0 && ret->count > 0)
         qsort(ret->v, ret->count, sizeof(ret->v[0]), entry_order);
     return r;
+}
+
+/* ---- Live Photos ---- */
+
+/* Find the first regular file with the stem of `name` and one of these extensions. */
+static bool find_with_extension(int dir, const char *name, const char *const *extensions,
+                                char ret[NAME_MAX + 1])
+{
+    const int stem = (int)sidecar_stem_bytes(name);
+    struct stat st;
+
+    for (; *extensions != NULL; extensions++)
+        if (snprintf(ret, NAME_MAX + 1, "%.*s%s", stem, name, *extensions) <= NAME_MAX &&
+            fstatat(dir, ret, &st, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(st.st_mode))
+            return true;
+    return false;
+}
+
+static bool is_short_clip(int dir, const char *name)
+{
+    VS_AUTO_FD int fd = web_open_no_links(dir, name, O_PATH);
+    char link[WEB_FD_PATH_BYTES], text[32] = "";
+    uint64_t duration_ms;
+
+    if (fd < 0 || getxattr(web_fd_path(fd, link), "user.vstack.duration", text, sizeof(text) - 1) <= 0)
+        return false;
+    return vs_conf_number(text, 1, LIVE_CLIP_MS_MAX, &duration_ms) == 0;
+}
+
+bool catalog_find_other_half(int dir, const char *name, char ret[NAME_MAX + 1])
+{
+    static const char *const photos[] = { ".HEIC", ".heic", ".HEIF", ".heif", ".JPG",
+                                          ".jpg",  ".JPEG", ".jpeg", NULL };
+    static const char *const clips[] = { ".MOV", ".mov", ".MP4", ".mp4", NULL };
+    char photo[NAME_MAX + 1], clip[NAME_MAX + 1];
+    bool is_mov;
+
+    if (!find_with_extension(dir, name, clips, clip) || !find_with_extension(dir, name, photos, photo))
+        return false;
+    if (strcmp(name, photo) != 0 && strcmp(name, clip) != 0)
+        return false;
+    is_mov = strcasecmp(clip + sidecar_stem_bytes(clip), ".mov") == 0;
+    if (!file_may_be_photo(photo, strlen(photo), is_mov) || !is_short_clip(dir, clip))
+        return false;
+    snprintf(ret, NAME_MAX + 1, "%s", strcmp(name, photo) == 0 ? clip : photo);
+    return true;
 }
 
 /* ---- the tree ---- */

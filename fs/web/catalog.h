@@ -9,6 +9,7 @@
 #ifndef VS_FS_WEB_CATALOG_H
 #define VS_FS_WEB_CATALOG_H
 
+#include <limits.h>
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -40,6 +41,10 @@ bool catalog_shows(const char *name);
  * after an error. With `all`, catalog_shows() does not apply. */
 int catalog_dir_read(int folder, const char *path, bool all, struct catalog_dir *ret);
 void catalog_dir_close(struct catalog_dir *d);
+
+/* A Live Photo is a camera's photo and a clip of a few seconds with the same stem. If `name` in the
+ * open directory is one of them, write the name of the other. A clip of unknown length is none. */
+bool catalog_find_other_half(int dir, const char *name, char ret[NAME_MAX + 1]);
 
 struct catalog {
     pthread_mutex_t refresh_lock; /* held for a whole refresh; taken before `lock` */

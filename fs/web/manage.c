@@ -1,7 +1,8 @@
 /* Changes to the library:
  *
  *   POST /api/folder?path=              create a folder
- *   POST /api/move?path=&to=            rename or move; a video's sidecars follow it
+ *   POST /api/move?path=&to=            rename or move; a video's sidecars follow it, and the
+ *                                       halves of a Live Photo each other
  *   POST /api/delete?path=              delete a file, or a folder and its contents
  *   GET, POST /api/redundancy?path=     the redundancy setting; POST takes `scheme`
  *
@@ -184,38 +185,85 @@ static size_t owner_stem_bytes(const struct names *all, const char *moved, const
     return longest;
 }
 
-/* Move the sidecars of a file that was just moved; `all` was read before that. Returns how many had
- * to stay, because their new name is taken or another video shares them. */
-static unsigned move_sidecars(const struct names *all, const struct target *from,
-                              const struct target *to)
-{
-    bool is_video = sidecar_type(from->name)->kind == FILE_KIND_VIDEO;
-    size_t stem = sidecar_stem_bytes(from->name);
-    unsigned left = 0;
+/* A file, and those that follow it. */
+struct move {
+    struct target from, to;
+    struct names all;              /* of the old directory, before the move; none: nothing follows */
+    char other_half[NAME_MAX + 1]; /* of a Live Photo, or "" */
+    struct vs_json *followed;      /* their old paths, percent-encoded */
+    unsigned left;                 /* Their new name is taken, or another video shares them. */
+};
 
-    if (sidecar_type(from->name)->kind == FILE_KIND_IMAGE)
+static void move_close(struct move *m)
+{
+    target_close(&m->from);
+    target_close(&m->to);
+    names_close(&m->all);
+}
+
+/* A new extension leaves the names of the others valid. */
+static bool keeps_stem(const struct move *m)
+{
+    const size_t stem = sidecar_stem_bytes(m->from.path);
+
+    return stem == sidecar_stem_bytes(m->to.path) && memcmp(m->from.path, m->to.path, stem) == 0;
+}
+
+/* Find what may follow. -EEXIST: the other half cannot, because `ret_taken` exists. */
+static int move_prepare(struct move *m, char ret_taken[2 * NAME_MAX + 1])
+{
+    struct stat st;
+
+    if (keeps_stem(m))
         return 0;
-    /* A new extension leaves the names of the sidecars valid. */
-    if (stem == sidecar_stem_bytes(to->name) && to->name - to->path == from->name - from->path &&
-        memcmp(from->path, to->path, sidecar_stem_bytes(from->path)) == 0)
-        return 0;
-    for (size_t i = 0; i < all->count; i++) {
-        char name[2 * NAME_MAX + 1];
+    if (catalog_find_other_half(m->from.dir, m->from.name, m->other_half)) {
+        (void)sidecar_follow(m->from.name, m->to.name, m->other_half, ret_taken, 2 * NAME_MAX + 1);
+        if (fstatat(m->to.dir, ret_taken, &st, AT_SYMLINK_NOFOLLOW) == 0)
+            return -EEXIST;
+        if (errno != ENOENT)
+            return -errno;
+    }
+    return names_read(m->from.dir, &m->all);
+}
+
+static void move_follower(struct move *m, const char *name)
+{
+    char renamed[2 * NAME_MAX + 1], path[WEB_PATH_BYTES], url_path[WEB_PATH_ENCODED_BYTES];
+
+    (void)sidecar_follow(m->from.name, m->to.name, name, renamed, sizeof(renamed)); /* It fits. */
+    if (renameat2(m->from.dir, name, m->to.dir, renamed, RENAME_NOREPLACE) < 0) {
+        m->left++;
+    } else if (sidecar_follow(m->from.name, m->from.path, name, path, sizeof(path))) {
+        web_path_encode(path, url_path);
+        vs_json_add_text(m->followed, url_path);
+    }
+}
+
+static void move_followers(struct move *m)
+{
+    const bool is_photo = sidecar_type(m->from.name)->kind == FILE_KIND_IMAGE;
+    const char *leader = is_photo ? m->other_half : m->from.name;
+    const bool is_video = sidecar_type(leader)->kind == FILE_KIND_VIDEO;
+    const size_t stem = sidecar_stem_bytes(leader);
+
+    if (m->other_half[0] != '\0')
+        move_follower(m, m->other_half);
+    for (size_t i = 0; leader[0] != '\0' && i < m->all.count; i++) {
+        const char *name = m->all.v[i];
         size_t owner;
         struct stat st;
 
         /* A song or a disc image takes only the files that the page does not list. */
-        if (!sidecar_belongs_to(from->name, all->v[i]) || (!is_video && catalog_shows(all->v[i])) ||
-            fstatat(from->dir, all->v[i], &st, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(st.st_mode))
+        if (!sidecar_belongs_to(leader, name) || (!is_video && catalog_shows(name)))
             continue;
-        owner = owner_stem_bytes(all, from->name, all->v[i]);
-        (void)sidecar_follow(from->name, to->name, all->v[i], name, sizeof(name)); /* It fits. */
+        if (fstatat(m->from.dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(st.st_mode))
+            continue;
+        owner = owner_stem_bytes(&m->all, leader, name);
         if (owner < stem)
-            left += renameat2(from->dir, all->v[i], to->dir, name, RENAME_NOREPLACE) < 0;
+            move_follower(m, name);
         else if (owner == stem && is_video)
-            left++;
+            m->left++;
     }
-    return left;
 }
 
 /* Limit the permissions of a file to those of the file that it is about to replace, if any. */
@@ -237,44 +285,52 @@ static int prepare_to_replace(const struct target *from, const struct target *to
     return fd < 0 ? fd : replacement_prepare(fd, replaced);
 }
 
+/* Rename the file itself. False: the request was answered. */
+static bool move_file(struct http_req *q, const struct target *from, const struct target *to,
+                      bool replaces)
+{
+    const size_t len = strlen(from->path);
+    const int r = replaces ? prepare_to_replace(from, to) : 0;
+
+    if (r < 0)
+        reply_failure(q, r, to->path);
+    else if (strncmp(to->path, from->path, len) == 0 && to->path[len] == '/')
+        http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from->path);
+    else if (renameat2(from->dir, from->name, to->dir, to->name, replaces ? 0 : RENAME_NOREPLACE) < 0)
+        reply_failure(q, -errno, errno == EEXIST ? to->path : from->path);
+    else
+        return true;
+    return false;
+}
+
 static void move_answer(struct web *w, struct http_req *q)
 {
     VS_AUTO_FD int folder = web_open_folder(w);
-    AUTO_CLOSE(target_close) struct target from = { .dir = -1 };
-    AUTO_CLOSE(target_close) struct target to = { .dir = -1 };
-    AUTO_CLOSE(names_close) struct names all = { 0 };
+    AUTO_CLOSE(move_close) struct move m = { .from.dir = -1, .to.dir = -1 };
+    char taken[2 * NAME_MAX + 1] = "";
     struct vs_json *j;
     struct stat st;
     bool replaces;
     int r;
 
-    if (!target_open(&from, folder, q, "path") || !target_open(&to, folder, q, "to") ||
-        (catalog_shows(from.name) && !web_get_flag(q, "replace") && !check_visible(q, &to)))
+    if (!target_open(&m.from, folder, q, "path") || !target_open(&m.to, folder, q, "to") ||
+        (catalog_shows(m.from.name) && !web_get_flag(q, "replace") && !check_visible(q, &m.to)))
         return;
-    r = fstatat(from.dir, from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
+    r = fstatat(m.from.dir, m.from.name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
     replaces = r == 0 && S_ISREG(st.st_mode) && web_get_flag(q, "replace");
     if (r == 0 && !S_ISDIR(st.st_mode) && !replaces)
-        r = names_read(from.dir, &all);
+        r = move_prepare(&m, taken);
     if (r < 0) {
-        reply_failure(q, r, from.path);
+        reply_failure(q, r, r == -EEXIST ? taken : m.from.path);
         return;
     }
-    if (replaces && !may_remove(w, q, &to))
+    if ((replaces && !may_remove(w, q, &m.to)) || !move_file(q, &m.from, &m.to, replaces))
         return;
-    r = replaces ? prepare_to_replace(&from, &to) : 0;
-    if (r < 0) {
-        reply_failure(q, r, to.path);
-        return;
-    }
-    if (renameat2(from.dir, from.name, to.dir, to.name, replaces ? 0 : RENAME_NOREPLACE) < 0) {
-        if (errno == EINVAL)
-            http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from.path);
-        else
-            reply_failure(q, -errno, errno == EEXIST ? to.path : from.path);
-        return;
-    }
+    m.followed = vs_json_array();
+    move_followers(&m);
     j = vs_json_object();
-    vs_json_set_u64(j, "sidecars_left", move_sidecars(&all, &from, &to));
+    vs_json_set(j, "followed", m.followed);
+    vs_json_set_u64(j, "sidecars_left", m.left);
     http_reply_json(q, 200, j);
 }
 

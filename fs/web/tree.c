@@ -1,7 +1,8 @@
 /* Requests about a whole folder:
  *
  *   GET /api/usage?path=     the number and size of the files
- *   GET /api/deletion?path=  the same, and how many of them the trash would not keep
+ *   GET /api/deletion?path=  the same, how many of them the trash would not keep, and the other
+ *                            half of a Live Photo
  *   GET /archive?path=       the folder as a tar archive, in the format of GNU tar
  *
  * Happy path: one walk finds all entries, so the length of the archive is known, and the files are
@@ -10,6 +11,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/trash/request.h"
+#include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include "meta/model/trash.h"
 #include <fcntl.h>
@@ -261,6 +263,25 @@ bool web_trash_keeps(const struct web *w, const char *path)
     return keeps;
 }
 
+/* It is only named, so that a deletion removes nothing but the path that it is given. */
+static void set_other_half(struct vs_json *j, const struct tree *t)
+{
+    char path[WEB_PATH_BYTES], half[NAME_MAX + 1], url_path[WEB_PATH_ENCODED_BYTES];
+    VS_AUTO_FD int dir = -1;
+    const char *name;
+
+    if (t->count != 1 || !S_ISREG(t->v[0].mode))
+        return;
+    name = t->v[0].path + t->skip;
+    snprintf(path, sizeof(path), "%.*s", (int)t->skip, t->v[0].path);
+    dir = web_open_no_links(t->folder, path, O_PATH | O_DIRECTORY);
+    if (dir < 0 || !catalog_find_other_half(dir, name, half) ||
+        !sidecar_follow(name, t->v[0].path, half, path, sizeof(path)))
+        return;
+    web_path_encode(path, url_path);
+    vs_json_set_text(j, "other_half", url_path);
+}
+
 static void deletion_answer(struct web *w, struct http_req *q)
 {
     const struct tree *t = tree_of(w, q, false);
@@ -272,6 +293,7 @@ static void deletion_answer(struct web *w, struct http_req *q)
     j = usage_json(t);
     vs_json_set_u64(j, "unkept_files", count_unkept_files(w, t, &days_max));
     vs_json_set_u64(j, "days", days_max);
+    set_other_half(j, t);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
 }

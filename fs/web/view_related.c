@@ -1,7 +1,7 @@
 /* GET /view/related?path=: a video's subtitle files, and the video that follows it.
  *
  * Happy path: one pass over the video's directory. After the last episode of "Season 1" comes the
- * first of "Season 2". The holder of a share link learns only of the files that the link covers.
+ * first of "Season 2". The clip of a Live Photo is no episode. The holder of a share link learns only of the files that the link covers.
  * Failure modes: in a directory of more than RELATED_NAMES_MAX names, the rest is ignored. */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -28,6 +28,8 @@ struct names {
 struct search {
     const char *name;      /* of the video or the season; "" is before all others */
     char next[NAME_BYTES]; /* the first match after `name`, or "" */
+    int dir;               /* during scan() */
+    bool is_live_clip;     /* Nothing follows it. */
     struct names subtitles;
     struct names longer; /* videos such as Video.2.mkv, whose subtitles also match Video.mkv */
 };
@@ -40,10 +42,16 @@ static void names_add(struct names *n, const char *name)
         snprintf(n->v[n->count++], NAME_BYTES, "%s", name);
 }
 
-static void consider_next(struct search *s, const char *name)
+static bool comes_next(const struct search *s, const char *name)
 {
-    if (name_order(name, s->name) > 0 && (s->next[0] == '\0' || name_order(name, s->next) < 0))
-        snprintf(s->next, sizeof(s->next), "%s", name);
+    return name_order(name, s->name) > 0 && (s->next[0] == '\0' || name_order(name, s->next) < 0);
+}
+
+static bool is_live_clip(const struct search *s, const char *name)
+{
+    char photo[NAME_BYTES];
+
+    return catalog_find_other_half(s->dir, name, photo);
 }
 
 static void visit_file(struct search *s, const struct dirent *e)
@@ -57,8 +65,10 @@ static void visit_file(struct search *s, const struct dirent *e)
         names_add(&s->subtitles, e->d_name);
     if (type->kind != FILE_KIND_VIDEO)
         return;
-    if ((type->traits & FILE_PLAYABLE) != 0)
-        consider_next(s, e->d_name);
+    if (strcmp(e->d_name, s->name) == 0)
+        s->is_live_clip = is_live_clip(s, e->d_name);
+    if ((type->traits & FILE_PLAYABLE) != 0 && comes_next(s, e->d_name) && !is_live_clip(s, e->d_name))
+        snprintf(s->next, sizeof(s->next), "%s", e->d_name);
     if (sidecar_stem_bytes(e->d_name) > stem && strncmp(e->d_name, s->name, stem) == 0 &&
         e->d_name[stem] == '.')
         names_add(&s->longer, e->d_name);
@@ -79,8 +89,8 @@ static void visit_season(struct search *s, const struct dirent *e)
     size_t prefix = season_prefix_bytes(s->name);
 
     if (e->d_type == DT_DIR && season_prefix_bytes(e->d_name) == prefix &&
-        strncasecmp(e->d_name, s->name, prefix) == 0)
-        consider_next(s, e->d_name);
+        strncasecmp(e->d_name, s->name, prefix) == 0 && comes_next(s, e->d_name))
+        snprintf(s->next, sizeof(s->next), "%s", e->d_name);
 }
 
 /* `dir` is "" or ends in a slash, here and below. */
@@ -95,6 +105,7 @@ static int scan(int folder, const char *dir, struct search *s, visit_fn *visit)
             close(fd);
         return fd < 0 ? fd : -ENOMEM;
     }
+    s->dir = fd;
     /* Only this thread uses `d`. NOLINTNEXTLINE(concurrency-mt-unsafe) */
     for (unsigned i = 0; i < RELATED_NAMES_MAX && (e = readdir(d)) != NULL; i++)
         if (e->d_name[0] != '.')
@@ -197,7 +208,7 @@ static void related_answer(struct web *w, struct http_req *q)
     }
     j = vs_json_object();
     vs_json_set(j, "subtitles", subtitles_json(path, &s, is_user));
-    if (is_user &&
+    if (is_user && !s.is_live_clip &&
         (s.next[0] != '\0' ? join(dir, s.next, "", next) : find_in_next_season(folder, dir, next)))
         vs_json_set(j, "next", file_json(next));
     http_reply_header(q, "Cache-Control", "no-store");

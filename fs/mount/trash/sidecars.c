@@ -108,6 +108,21 @@ static bool is_free(struct plan *p, const struct trash_place *at)
     return plan_lookup(p, at->dir, at->name, at->name_len, &attr) < 0;
 }
 
+static bool leads_others(const struct trash_place *at)
+{
+    return is_video(at) || file_may_be_photo(at->name, at->name_len, true);
+}
+
+/* The clip of a Live Photo follows its photo. */
+static bool follows(const struct trash_place *at, const struct trash_place *leader)
+{
+    const size_t stem = file_stem_bytes(leader->name, leader->name_len);
+
+    if (!is_video(leader) && file_video_stem(at->name, at->name_len) == stem)
+        return memcmp(at->name, leader->name, stem) == 0;
+    return is_sidecar_of(at, leader);
+}
+
 static int follow_video(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
     const struct following *f = arg;
@@ -118,7 +133,7 @@ static int follow_video(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e
     struct action a;
 
     (void)fs;
-    if (S_ISDIR(e->attr.mode) || !is_sidecar_of(&name, &f->video.from))
+    if (S_ISDIR(e->attr.mode) || e->attr.ino == f->video.ino || !follows(&name, &f->video.from))
         return 0;
     from = place_beside(f->p, &f->video.from, e->name + stem, e->name_len - stem);
     to = place_beside(f->p, &f->video.to, e->name + stem, e->name_len - stem);
@@ -148,7 +163,7 @@ void sidecars_follow_undo(struct plan *p)
             continue;
         if (!is_operand(p, &a->from) && !is_operand(p, &a->to))
             continue;
-        if (is_video(&a->from) && is_video(&a->to) && is_free(p, &a->to))
+        if (leads_others(&a->from) && leads_others(&a->to) && is_free(p, &a->to))
             (void)plan_check(p, vsfs_each_name(p->fs, a->from.dir, false, follow_video, &f));
     }
 }

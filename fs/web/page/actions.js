@@ -1,7 +1,7 @@
 // The actions on files and folders. Each asks in a dialog, and resolves when that has closed.
 import { announce, button, messageOf, post, showForm } from "./forms.js";
 import { isPerson } from "./grants.js";
-import { encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
+import { decodePath, encodePath, folderOf, nameOf, readable, withExactPath } from "./path.js";
 import { restore } from "./restore.js";
 import { ask, bytes, count, make, redundancy, redundancyMeaning } from "./text.js";
 import { exactPath } from "./versions.js";
@@ -18,16 +18,20 @@ const changed = () => dispatchEvent(new Event("library-changed"));
 
 /** Return a function that runs `action` for all entries. After a failure, the next call retries only the rest.
  * @param {Entry[]} entries
- * @param {(entry: Entry) => Promise<unknown>} action
+ * @param {(entry: Entry) => Promise<{followed?: string[]}>} action resolves to the server's response
  * @param {() => string} success */
 function forAll(entries, action, success) {
-  const left = new Set(entries);
+  const left = new Map(entries.map((entry) => [entry.path, entry]));
   return async () => {
-    /** @type {string[]} */
-    const errors = [];
-    for (const entry of left) await action(entry).then(() => left.delete(entry), (error) => errors.push(messageOf(error)));
+    /** @type {Map<string, string>} */
+    const errors = new Map();
+    for (const [path, entry] of left) {
+      await action(entry).then(({ followed = [] }) => [path, ...followed.map(decodePath)].forEach((done) => left.delete(done)),
+        (error) => errors.set(path, messageOf(error)));
+    }
     if (left.size < entries.length) changed();
-    if (errors.length) throw new Error(entries.length > 1 ? `${errors.length} of ${entries.length} failed. ${errors[0]}` : errors[0]);
+    const [first] = left.keys();
+    if (left.size) throw new Error(`${entries.length > 1 ? `${left.size} of ${entries.length} failed. ` : ""}${errors.get(first)}`);
     announce(success());
   };
 }
@@ -44,13 +48,14 @@ function nameField(value) {
   return { input, read, label: make("label", {}, "Name", input) };
 }
 
-/** Returns a remark if sidecars had to stay behind, or "".
- * @param {Entry} entry
- * @param {string} to */
-async function moveTo(entry, to) {
-  if (to === entry.path) return "";
-  const { sidecars_left: left } = await post(`/api/move?path=${encodePath(entry.path)}&to=${encodePath(to)}`);
-  return left ? ` ${count(left, "subtitle or image file")} of “${entry.name}” could not be moved.` : "";
+/** @param {Entry} entry
+ * @param {string} to
+ * @param {string[]} remarks gets one if other files had to stay behind */
+async function moveTo(entry, to, remarks) {
+  if (to === entry.path) return {};
+  const response = await post(`/api/move?path=${encodePath(entry.path)}&to=${encodePath(to)}`);
+  if (response.sidecars_left) remarks.push(` ${count(response.sidecars_left, "file")} belonging to “${entry.name}” could not be moved.`);
+  return response;
 }
 
 /** @param {string} parent */
@@ -67,10 +72,11 @@ export function newFolder(parent) {
 export function rename([entry]) {
   const field = nameField(entry.name);
   const dot = entry.kind === "folder" ? -1 : entry.name.lastIndexOf(".");
-  let remark = "";
+  /** @type {string[]} */
+  const remarks = [];
   const closed = showForm({ title: `Rename ${describe([entry])}`, verb: "Rename", content: [field.label],
-    submit: forAll([entry], async () => { remark = await moveTo(entry, join(folderOf(entry.path), field.read())); },
-      () => `Renamed to “${field.read()}”.${remark}`) });
+    submit: forAll([entry], async () => moveTo(entry, join(folderOf(entry.path), field.read()), remarks),
+      () => `Renamed to “${field.read()}”.${remarks.join("")}`) });
   field.input.setSelectionRange(0, dot > 0 ? dot : entry.name.length);
   return closed;
 }
@@ -115,11 +121,11 @@ export function folderBrowser(start, label, isOffered) {
 /** @param {Entry[]} entries */
 export function move(entries) {
   const browser = folderBrowser(folderOf(entries[0].path), "To", (folder) => !entries.some((entry) => entry.path === folder.path));
-  let remarks = "";
+  /** @type {string[]} */
+  const remarks = [];
   return showForm({ title: `Move ${describe(entries)}`, verb: "Move here", content: browser.content,
-    submit: forAll(entries, async (entry) => {
-      remarks += await moveTo(entry, join(browser.path(), entry.path.slice(entry.path.lastIndexOf("/") + 1)));
-    }, () => `Moved ${describe(entries)} to ${readable(browser.path()) || "the top folder"}.${remarks}`) });
+    submit: forAll(entries, (entry) => moveTo(entry, join(browser.path(), entry.path.slice(entry.path.lastIndexOf("/") + 1)), remarks),
+      () => `Moved ${describe(entries)} to ${readable(browser.path()) || "the top folder"}.${remarks.join("")}`) });
 }
 
 /** @param {string} path */
@@ -130,12 +136,18 @@ export async function downloadFolder(path) {
   else ask(url).catch((error) => announce(messageOf(error))); // A failed download would not say why.
 }
 
-/** What a deletion of these entries would do now.
+/** What a deletion of these entries would do now. Its `halves` are those of Live Photos that were not selected.
  * @param {Entry[]} entries */
 async function planDeletion(entries) {
-  const plan = { files: 0, bytes: 0, unkept: 0, days: 0, isSpaceLow: false };
-  for (const entry of entries) {
-    const one = await ask(`/api/deletion?path=${encodePath(entry.path)}`);
+  const plan = { files: 0, bytes: 0, unkept: 0, days: 0, isSpaceLow: false, halves: /** @type {Entry[]} */ ([]) };
+  const paths = new Set(entries.map(({ path }) => path));
+  for (const path of paths) {
+    const one = await ask(`/api/deletion?path=${encodePath(path)}`);
+    const half = one.other_half && withExactPath({ url_path: one.other_half, kind: "file" });
+    if (half && !paths.has(half.path)) {
+      paths.add(half.path);
+      plan.halves.push(half);
+    }
     plan.files += Number(one.files);
     plan.bytes += Number(one.bytes);
     plan.unkept += Number(one.unkept_files);
@@ -161,15 +173,16 @@ function deletionPromise({ files, unkept, days, isSpaceLow }) {
 
 /** Offer "Undo" for what this deletion has put into the trash, and for nothing that was deleted before or afterwards.
  * @param {Entry[]} entries
- * @param {Item[]} before what the trash had */
-async function offerUndo(entries, before) {
+ * @param {Item[]} before what the trash had
+ * @param {string} what names them */
+async function offerUndo(entries, before, what) {
   const lastOlder = before.at(-1)?.id ?? -1;
   const added = (await trashItems(entries) ?? []).filter((item) => Number(item.id) > lastOlder && item.change === "deleted");
   const paths = new Set(added.map(exactPath));
   if (!entries.every((entry) => paths.has(entry.path))) return;
   /** @type {[number, number]} */
   const ids = [Number(added[0].id), Number(added.at(-1)?.id)];
-  announce(`Moved ${describe(entries)} to the trash.`, () => restore(entries.map(({ path }) => ({ path, ids }))));
+  announce(`Moved ${what} to the trash.`, () => restore(entries.map(({ path }) => ({ path, ids }))));
 }
 
 /** @param {Entry[]} entries
@@ -185,25 +198,31 @@ function trashItems(entries) {
 export async function remove(entries) {
   const usage = make("p", { textContent: "Counting the files …", attributes: { role: "status" } });
   const promise = make("p", { attributes: { role: "status" } });
-  let isPlanned = false;
+  let all = entries;
+  /** @type {(() => Promise<void>) | undefined} */
+  let deleteAll;
   let isKept = false;
   /** @type {Item[] | null} */
   let before = null;
   planDeletion(entries).then((plan) => {
     const [text, isWarning] = deletionPromise(plan);
     usage.textContent = `This deletes ${count(plan.files, "file")}, ${bytes(plan.bytes)} in all.`;
+    if (plan.halves.length === 1) usage.append(` That includes ${describe(plan.halves)}, the other half of a Live Photo.`);
+    if (plan.halves.length > 1) usage.append(` That includes the other halves of ${plan.halves.length} Live Photos.`);
+    all = [...entries, ...plan.halves];
     Object.assign(promise, { textContent: text, className: isWarning ? "warning" : "" });
     isKept = plan.unkept === 0;
   }, (error) => {
     usage.textContent = `The files cannot be counted. ${messageOf(error)}`;
     Object.assign(promise, { textContent: "It is not known whether the trash keeps them. The deletion may be final.", className: "warning" });
-  }).finally(() => { isPlanned = true; });
-  const deleteAll = forAll(entries, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`);
+  }).finally(() => {
+    deleteAll = forAll(all, (entry) => post(`/api/delete?path=${encodePath(entry.path)}`), () => `Deleted ${describe(entries)}.`);
+  });
   return showForm({ title: `Delete ${describe(entries)}?`, verb: "Delete", isDangerous: true, content: [usage, promise], async submit() {
-    if (!isPlanned) throw new Error("Wait until the files are counted.");
-    before ??= await trashItems(entries);
+    if (!deleteAll) throw new Error("Wait until the files are counted.");
+    before ??= await trashItems(all);
     await deleteAll();
-    if (isKept && before) await offerUndo(entries, before);
+    if (isKept && before) await offerUndo(all, before, describe(entries));
   } });
 }
 
