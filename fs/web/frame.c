@@ -5,7 +5,7 @@
  * That process also scales down an image that is too large for a thumbnail. With large=1, it
  * converts a HEIF photo for the whole screen.
  * Failure modes: 204 if there is no picture, which browsers do not report as an error of the page.
- */
+ * With large=1, 422 says what the server lacks to decode the photo. */
 #include "common/base/buf.h"
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
@@ -51,6 +51,7 @@ struct frame_task {
     enum cutter_picture picture;
     bool has_read, has_read_error;
     struct vs_buf jpeg;
+    char cause[CUTTER_CAUSE_BYTES]; /* of a failure, if the child knows it */
 };
 
 static int64_t frame_read(void *arg, uint64_t offset, void *dst, size_t len)
@@ -77,6 +78,8 @@ static void frame_finish(struct frame_task *t)
         http_reply_header(t->q, "Cache-Control",
                           t->is_artwork ? "private, max-age=600" : "private, max-age=86400");
         http_reply(t->q, 200, "image/jpeg", t->jpeg.data, t->jpeg.len);
+    } else if (t->picture == CUTTER_HEIF_LARGE && t->cause[0] != '\0') {
+        http_reply_error(t->q, 422, "decoder", "%s.", t->cause);
     } else {
         reply_none(t->q);
     }
@@ -89,6 +92,7 @@ static void decode_and_cache(struct frame_task *t, struct cutter *cutter, const 
 {
     const struct cutter_view v = { .picture = t->picture,
                                    .file_bytes = (uint64_t)st->st_size,
+                                   .cause = t->cause,
                                    .arg = t,
                                    .read = frame_read,
                                    .piece = frame_piece };

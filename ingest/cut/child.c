@@ -164,7 +164,8 @@ int child_video_stream(const AVFormatContext *c)
 static int child_run_heif(bool is_large)
 {
     mallopt(M_ARENA_MAX, 1);
-    if (child_heif_load() < 0 || !cutter_sandbox_enter_with_threads())
+    child_heif_load();
+    if (!cutter_sandbox_enter_with_threads())
         return 1;
     return cutter_child_heif(is_large) < 0 ? 1 : 0;
 }

@@ -16,7 +16,7 @@ int cutter_child_heif(bool is_large);
 int cutter_child_subtitles(void);
 
 /* Load libheif and its decoders, before the sandbox is entered. */
-int child_heif_load(void);
+void child_heif_load(void);
 /* Decode the primary image of a HEIF file, upright. */
 int child_heif_decode(AVIOContext *file, AVFrame *ret);
 

@@ -9,7 +9,7 @@
 set -euo pipefail
 . "$(dirname "$0")/tree_lib.sh"
 
-dependencies="$(dpkg-deb -f "$1" Depends), ca-certificates"
+dependencies="$(dpkg-deb -f "$1" Depends), ca-certificates, libheif1"
 host=$cache/host-$(sha256sum <<<"$dependencies" | cut -c 1-8)
 root=$host/root
 image=$host/image

@@ -17,6 +17,7 @@
 #include "fs/admin/commands/cli.h"
 #include "fs/admin/commands/doctor_impl.h"
 #include "fs/mount/point/mount_copy.h"
+#include "ingest/cut/child_heif.h"
 #include "ingest/cut/libav.h"
 #include "meta/kv/librocks.h"
 #include "meta/report/problem_text.h"
@@ -130,6 +131,15 @@ static void check_libraries(struct doctor *d)
         return;
     }
     doctor_found(d, "libraries", NULL, "libavformat, RocksDB and libcurl can be loaded");
+}
+
+/* This is a suggestion and no fault, because only the web page decodes photos. */
+static void check_photos(struct doctor *d)
+{
+    const char *limitation = child_heif_limitation();
+
+    doctor_found(d, "photos", NULL, "%s",
+                 limitation != NULL ? limitation : "the web page can show HEIC photos");
 }
 
 /* Check that the programs beside this one are of the same version. */
@@ -530,6 +540,7 @@ int cli_doctor(struct cli_args *a)
     check_fuse(&d);
     check_limit(&d);
     check_libraries(&d);
+    check_photos(&d);
     check_programs(&d);
     doctor_check_settings(&d);
     doctor_check_units(&d);

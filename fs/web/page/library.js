@@ -18,6 +18,7 @@ import { viewPhotos } from "./viewer.js";
 
 const TOP_FOLDERS_MAX = 8;
 const SEARCH_ROWS = 24;
+const PAGE_ROWS_MAX = 1000; // the server's limit
 const SEARCH_PAUSE_MS = 150; // after the last key, before the server checks its index for changes
 /** @type {Record<string, string>} */
 const TROUBLES = { lost: "Cannot be played", uploading: "Still being uploaded" };
@@ -134,11 +135,19 @@ function facts(entry) {
     ...all.filter(([, text]) => text).map(([className, textContent, title]) => make("span", { className, textContent, title })));
 }
 
-/** The viewer leads on to the other photos of the view.
- * @param {Entry} entry */
-function viewPhoto(entry) {
-  const shown = [...entries.querySelectorAll(".tile")].flatMap((element) => entryOf.get(element) ?? []);
-  viewPhotos(shown.filter((other) => isPhoto(other.name)), entry);
+/** All photos of the view, including those that the grid has not loaded.
+ * @param {AbortSignal} signal */
+async function listPhotos(signal) {
+  const all = [...entries.querySelectorAll(".tile")].flatMap((element) => entryOf.get(element) ?? []);
+  const url = `${view?.url.replace(/&limit=\d+$/, "")}${view?.suffix ?? ""}&limit=${PAGE_ROWS_MAX}`;
+  for (let offset = nextOffset; offset;) {
+    /** @type {Page} */
+    const page = await ask(`${url}&offset=${offset}`, signal);
+    all.push(...page.entries.filter(({ kind }) => kind !== "folder" && kind !== "missing").map(withExactPath));
+    offset = page.next_offset;
+  }
+  // A file that is added between two requests moves the others to a later offset.
+  return [...new Map(all.filter(({ name }) => isPhoto(name)).map((entry) => [entry.path, entry])).values()];
 }
 
 /** @param {Entry} entry */
@@ -159,7 +168,7 @@ function tile(entry) {
   if (isFolder) return make("a", { className: "tile", href: folderLink(entry.path) }, ...parts);
   if (!plays && !isPhoto(entry.name))
     return make("a", { ...props, download: entry.name, href: address(`/file?path=${encodePath(entry.path)}`) }, ...parts);
-  const element = make("button", { ...props, type: "button", onclick: () => (isPhoto(entry.name) ? viewPhoto(entry) : play(entry)) }, ...parts);
+  const element = make("button", { ...props, type: "button", onclick: () => (isPhoto(entry.name) ? viewPhotos(entry, listPhotos) : play(entry)) }, ...parts);
   entryOf.set(element, entry);
   return element;
 }

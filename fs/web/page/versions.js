@@ -32,7 +32,7 @@ export function previewVerb(item) {
 export function openVersion(item) {
   const path = `.vstack/snapshots/${item.snapshot}/${exactPath(item)}`;
   const entry = { path, name: `${nameOf(path)}, as before ${moment(item.time_s)}`, size: item.size, isVersion: true };
-  if (isPhoto(item.path)) viewPhotos([entry], entry);
+  if (isPhoto(item.path)) viewPhotos(entry);
   else play(entry);
 }
 

@@ -31,6 +31,27 @@ psnr=$(ffmpeg -nostdin -i "$WORK/large.jpg" -i "$WORK/photo.jpg" -lavfi psnr -f 
 at_least "the likeness of the large picture, in dB" "$psnr" 22
 equal "a broken one" "$(status_of /frame?path=broken.heic)" 204
 
+echo "== a libheif that is too old or missing is named, with the remedy"
+python3 "$ROOT/tests/e2e/heic_of_ios18.py" "$WORK/ios18.heic"
+cp "$WORK/ios18.heic" "$MNT"
+photos_finding() { reported "$@" doctor --json "$MNT" | jq -r '.findings[] | select(.check == "photos").what'; }
+equal "a broken one, large" "$(status_of '/frame?path=broken.heic&large=1')" 204
+if pkg-config --atleast-version=1.18 libheif; then
+    equal "the finding" "$(photos_finding "$VSTACKFS")" "the web page can show HEIC photos"
+else
+    get '/frame?path=ios18.heic&large=1' | finds 'iOS 18.*bookworm-backports'
+    photos_finding "$VSTACKFS" | finds 'iOS 18.*bookworm-backports'
+fi
+# shellcheck disable=SC2016  # expanded by the inner shell
+without_libheif=(unshare --mount sh -c 'mount --bind /dev/null "$1" && shift && exec "$@"' - "$(realpath "$(gcc -print-file-name=libheif.so)")")
+photos_finding "${without_libheif[@]}" "$VSTACKFS" | finds 'install libheif1$'
+"${without_libheif[@]}" "$VSTACKFS" web "$MNT" --listen 127.0.0.1:0 >"$WORK/ready" &
+server=$!
+await "$PATIENCE_S" grep -q 'ready on' "$WORK/ready"
+url=http://$(sed 's/.* //' "$WORK/ready") get '/frame?path=photo.heic&large=1' | finds 'the server lacks'
+kill $server
+wait $server || :
+
 echo "== the cache follows permissions and changes"
 equal "for another user" "$(viewer=65534 status_of /frame?path=photo.heic)" 200
 chmod 600 "$MNT/photo.jpg"
