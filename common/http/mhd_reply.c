@@ -228,10 +228,18 @@ void http_reply_json(struct http_req *q, int status, struct vs_json *j)
     set_response(q, status, "application/json", response, len + 1);
 }
 
+/* A browser shows the response to a link or an address as it is. */
+static bool is_navigation(struct http_req *q)
+{
+    const char *accept = http_req_header(q, "Accept");
+
+    return accept != NULL && strncmp(accept, "text/html", strlen("text/html")) == 0;
+}
+
 void http_reply_error(struct http_req *q, int status, const char *code, const char *fmt, ...)
 {
-    struct vs_json *j = vs_json_object();
     VS_AUTO_FREE char *sentence = NULL;
+    struct vs_json *j;
     va_list args;
 
     va_start(args, fmt);
@@ -244,6 +252,11 @@ void http_reply_error(struct http_req *q, int status, const char *code, const ch
         snprintf(seconds, sizeof(seconds), "%d", HTTP_RETRY_AFTER_S);
         http_reply_header(q, MHD_HTTP_HEADER_RETRY_AFTER, seconds);
     }
+    if (sentence != NULL && is_navigation(q)) {
+        http_reply(q, status, "text/plain; charset=utf-8", sentence, strlen(sentence));
+        return;
+    }
+    j = vs_json_object();
     vs_json_set_text(j, "error", sentence != NULL ? sentence : code);
     vs_json_set_text(j, "code", code);
     http_reply_json(q, status, j);

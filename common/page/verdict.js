@@ -33,6 +33,7 @@ function wordsOf(report, totals) {
   const remark = summary === "All is well" ? totals : `${summary}. ${totals}`;
   if (report.state === "ok" && !report.tolerates) return [totals ? "Checking the files" : "No fault was found", remark];
   if (report.state === "ok") return [Number(report.tolerates?.disks) > 0 ? "All files are protected" : "No fault was found", remark];
+  if (report.state === "unknown") return ["The state of the library cannot be shown", summary];
   if (report.state === "down") return ["The library is down", summary];
   if (report.state === "lost") return [summary, "Keep all disks as they are until you have read this"];
   if (faults === 0 || report.chunks === undefined) return [faults ? count(faults, "problem") : summary, totals];

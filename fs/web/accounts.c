@@ -2,7 +2,8 @@
  *
  *   GET  /api/users             lists the users
  *   POST /api/users             {"name": ...} with any of "password", "role" and "unix_user", or
- *                               with "remove": true; a new user needs a password
+ *                               with "remove": true; a new user needs a password. With "action"
+ *                               ("add" or "change"), the user must be new, or exist
  *   GET  /api/links             lists the share links
  *   POST /api/links?revoke=ID   revokes one
  *
@@ -20,10 +21,25 @@ struct change {
     const char *own_name;
 };
 
+/* The page that sends it may show users who were added or removed since. */
+static int check_action(const char *action, const char *name, bool exists, char why[VS_WHY_BYTES])
+{
+    const bool adds = strcmp(action, "add") == 0;
+
+    if (!adds && strcmp(action, "change") != 0)
+        return vs_explain(-EINVAL, why, "the action must be add or change");
+    if (adds && exists)
+        return vs_explain(-EEXIST, why, "the user %.64s exists already", name);
+    if (!adds && !exists)
+        return vs_explain(-ENOENT, why, "there is no user %.64s any more", name);
+    return 0;
+}
+
 static int change_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
 {
     const struct change *c = arg;
     const char *name = vs_json_get_text(c->request, "name");
+    const char *action = vs_json_get_text(c->request, "action");
     const char *password = vs_json_get_text(c->request, "password");
     const char *word = vs_json_get_text(c->request, "role");
     const char *unix_user = vs_json_get_text(c->request, "unix_user");
@@ -34,6 +50,10 @@ static int change_user(struct users *u, void *arg, char why[VS_WHY_BYTES])
     (void)vs_json_get_bool(c->request, "remove", &removes);
     if (name == NULL || (word != NULL && role == 0))
         return vs_explain(-EINVAL, why, "give a name, and the role watch, upload or administer");
+    if (action != NULL)
+        r = check_action(action, name, users_find(u, name) != NULL, why);
+    if (r < 0)
+        return r;
     if (strcmp(name, c->own_name) == 0)
         return vs_explain(-EPERM, why, "only another administrator can change your account");
     if (users_find(u, name) != NULL && users_find(u, name)->is_person)

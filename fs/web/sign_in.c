@@ -83,6 +83,8 @@ static void reply_me(struct http_req *q, const struct person *who)
         vs_json_set_bool(j, "manages", true);
     if (who->caller.kind == CALLER_PERSON)
         vs_json_set_bool(j, "person", true);
+    if (who->caller.kind == CALLER_NAME)
+        vs_json_set_text(j, "unix_user", who->caller.name);
     if (who->role != 0 && !caller_can_write(&who->caller))
         vs_json_set_bool(j, "read_only", true);
     if (who->film != NULL)

@@ -6,8 +6,7 @@
  *   GET /archive?path=       the folder as a tar archive, in the format of GNU tar
  *
  * Happy path: one walk finds all entries, so the length of the archive is known, and the files are
- * read while it is sent. Failure modes: 403 if an entry is not readable; 413 beyond ENTRIES_MAX; a
- * file that changes its size or cannot be read cuts off the download. */
+ * read while it is sent. Failure modes: 403 if an entry is not readable; 409 if a file is lost; 413 beyond ENTRIES_MAX; a file that changes its size or becomes unreadable cuts off the download. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/trash/request.h"
@@ -19,6 +18,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/xattr.h>
 
 #define ENTRIES_MAX     200000
 #define PATHS_BYTES_MAX (32u << 20)
@@ -80,6 +80,14 @@ static bool link_is_hidden(const struct tree *t, const char *path)
     return target < 0;
 }
 
+static bool is_lost(int fd)
+{
+    char link[WEB_FD_PATH_BYTES], state[sizeof("lost")] = "";
+
+    return getxattr(web_fd_path(fd, link), "user.vstack.state", state, sizeof(state) - 1) > 0 &&
+           strcmp(state, "lost") == 0;
+}
+
 static int tree_add(struct tree *t, const char *path)
 {
     VS_AUTO_FD int fd = web_open_no_links(t->folder, path, O_PATH | O_NOFOLLOW);
@@ -97,6 +105,8 @@ static int tree_add(struct tree *t, const char *path)
         return 0;
     if (t->is_archive && S_ISREG(st.st_mode) && web_check_access(fd, R_OK) == -EACCES)
         return -EACCES;
+    if (t->is_archive && S_ISREG(st.st_mode) && is_lost(fd))
+        return -VS_ELOST;
     t->path_bytes += strlen(path) + strlen(target);
     if (t->count == ENTRIES_MAX || t->path_bytes > PATHS_BYTES_MAX)
         return -E2BIG;
@@ -164,6 +174,11 @@ static struct tree *tree_of(struct web *w, struct http_req *q, bool is_archive)
         r = tree_walk(t, path);
     if (r == -E2BIG)
         http_reply_error(q, 413, "size", "This folder has too many files; choose a subfolder.");
+    else if (r == -VS_ELOST)
+        http_reply_error(q, 409, "lost",
+                         "This folder cannot be downloaded, because '%.300s' cannot be read: too "
+                         "many of the disks that hold it are missing or damaged.",
+                         path);
     else if (r < 0)
         web_reply_error(q, r, path);
     return r == 0 ? t : NULL;

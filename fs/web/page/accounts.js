@@ -35,9 +35,8 @@ function changePassword() {
     } });
 }
 
-/** @param {User | null} user null for a new one
- * @param {User[]} users */
-function editUser(user, users) {
+/** @param {User | null} user null for a new one */
+function editUser(user) {
   const name = make("input", { required: true, autocomplete: "username", value: user?.name ?? "", hidden: Boolean(user) });
   const password = newPassword(!user);
   const role = make("select", {}, ...Object.entries(ROLES).map(([value, text]) => new Option(text, value, false, value === user?.role)));
@@ -45,10 +44,8 @@ function editUser(user, users) {
   return change({ title: user ? `Edit ${user.name}` : "Add a user", verb: "Save",
     content: [user ? name : field("Name", name), field(user ? "New password (optional)" : "Password", password), field("Role", role),
       field("Unix user (optional)", unix), "With a Unix user, the file permissions of that account apply. Without one, an administrator sees the whole library, and others see what everybody or the library's group may read."],
-    async submit() {
-      if (!user && users.some((other) => other.name === name.value.trim())) throw new Error("This user exists already.");
-      await post("/api/users", { name: user?.name ?? name.value.trim(), password: password.value || undefined, role: role.value, unix_user: unix.value.trim() });
-    } });
+    submit: () => post("/api/users", { action: user ? "change" : "add", name: user?.name ?? name.value.trim(),
+      password: password.value || undefined, role: role.value, unix_user: unix.value.trim() }) });
 }
 
 /** @param {string} verb
@@ -60,13 +57,12 @@ const rowButton = (verb, name, action) => button(verb, action, { attributes: { "
 const removeUser = ({ name }) => change({ title: `Remove ${name}?`, verb: "Remove", isDangerous: true,
   content: ["The user is signed out at once. Their share links stop working, and their files stay."], submit: () => post("/api/users", { name, remove: true }) });
 
-/** @param {User} user
- * @param {User[]} users */
-function userRow(user, users) {
+/** @param {User} user */
+function userRow(user) {
   const tie = user.unix_user ? `As the Unix user ${user.unix_user}` : "";
   const rights = user.person ? "One password for this page and the share" : ROLES[user.role];
   if (user.name === me.name) return settingRow(`${user.name} (you)`, rights, tie, button("Change password", changePassword, { id: "change-password" }));
-  return settingRow(user.name, ROLES[user.role], tie, rowButton("Edit", user.name, () => editUser(user, users)), rowButton("Remove", user.name, () => removeUser(user)));
+  return settingRow(user.name, ROLES[user.role], tie, rowButton("Edit", user.name, () => editUser(user)), rowButton("Remove", user.name, () => removeUser(user)));
 }
 
 /** @param {Link} link */
@@ -89,13 +85,13 @@ const linkSection = (links) => [
 export async function accountSections(viewer, reload) {
   me = viewer;
   reloadView = reload;
-  if (me.person) return [settingRows(userRow(me, [])), ...linkSection((await ask("/api/links")).links)];
-  if (me.role !== "administer") return [settingRows(userRow(me, []))];
+  if (!me.person && me.role !== "administer") return [settingRows(userRow(me))];
+  if (me.person || me.unix_user) return [settingRows(userRow(me)), ...linkSection((await ask("/api/links")).links)];
   /** @type {[{users: User[]}, {links: Link[]}]} */
   const [{ users }, { links }] = await Promise.all([ask("/api/users"), ask("/api/links")]);
   return [
-    make("div", { className: "with-button" }, heading("Users", "Of this page alone"), button("Add user", () => editUser(null, users), { id: "add-user" })),
-    settingRows(...users.filter((user) => !user.person).map((user) => userRow(user, users))),
+    make("div", { className: "with-button" }, heading("Users", "Of this page alone"), button("Add user", () => editUser(null), { id: "add-user" })),
+    settingRows(...users.filter((user) => !user.person).map(userRow)),
     ...linkSection(links),
   ];
 }

@@ -11,7 +11,7 @@ import { timeSpan } from "./verdict.js";
  *   scrub_found?: number, scrub_percent?: number, scrub_paused?: boolean, verified_s?: number, latency_us?: number,
  *   score?: number, in_flight?: number, scrub_left_s?: number, device?: string, model?: string, serial?: string,
  *   temperature_c?: number, warning?: string, smart_failed?: boolean, smart_passed?: boolean}} Disk */
-/** @typedef {{seconds_left?: number, chunks_due?: number}} Repair */
+/** @typedef {{seconds_left?: number, chunks_due?: number, chunks_waiting?: number, deletion_hold?: boolean}} Repair */
 
 export const THIS_MACHINE = "This machine";
 export const OBJECT_STORAGE = "Object storage";
@@ -50,7 +50,10 @@ function scrubText(disk) {
  * @param {Repair} repair A drain is a repair. */
 function workText(disk, repair) {
   if (disk.state !== "draining") return scrubText(disk);
-  return disk.fragments > 0 ? joined("Its data is moving to the other disks", timeLeft(repair.seconds_left)) : "It is empty, and can be removed";
+  if (!(disk.fragments > 0)) return "It is empty, and can be removed";
+  if (repair.chunks_due) return joined("Its data is moving to the other disks", timeLeft(repair.seconds_left));
+  if (repair.chunks_waiting) return "No other disk can take its data. Add a disk, or stop draining.";
+  return repair.deletion_hold ? "Its data stays until the deletion hold is released" : "Its data is waiting to be moved";
 }
 
 /** @param {Disk} disk

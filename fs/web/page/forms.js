@@ -1,7 +1,7 @@
 // Dialogs, and the requests that change something.
 import { icon } from "./icons.js";
 import { checkSession } from "./path.js";
-import { ask, make } from "./text.js";
+import { ask, make, refusal, unreachable } from "./text.js";
 
 /** An element of index.html.
  * @param {string} id */
@@ -64,11 +64,11 @@ async function confirmPassword() {
  * @returns {Promise<any>} */
 export async function post(url, data) {
   const response = await fetch(url, { method: "POST", headers: { "X-Confirmation": confirmation }, body: JSON.stringify(data) }).catch(() => null);
-  if (!response) throw new Error("The server does not respond. Is the library still mounted?");
+  if (!response) throw unreachable();
   const body = await response.json().catch(() => ({}));
   if (body.code === "confirm") return confirmPassword().then(() => post(url, data));
   if (body.code !== "password") checkSession(response);
-  if (!response.ok) throw new Error(body.error ?? `The server returned HTTP ${response.status}.`);
+  if (!response.ok) throw refusal(body);
   return body;
 }
 
@@ -78,6 +78,9 @@ export async function post(url, data) {
 function showDialog(form) {
   /** @type {HTMLDialogElement} */
   const dialog = make("dialog", { className: "form", attributes: { "aria-label": form.querySelector("h2")?.textContent } }, form);
+  // A request cannot be taken back. Browsers let a page refuse only the first Escape, unless it takes the key.
+  dialog.addEventListener("cancel", (event) => form.ariaBusy && event.preventDefault());
+  dialog.addEventListener("keydown", (event) => form.ariaBusy && event.key === "Escape" && event.preventDefault());
   document.body.append(dialog);
   dialog.showModal();
   /** @type {HTMLElement | null} */ (form.querySelector("input:not([hidden]), select, .buttons button"))?.focus();
@@ -102,29 +105,44 @@ export function showSheet(title, content) {
   return showDialog(form);
 }
 
-/** Show a modal form. If `submit` throws, the dialog stays open and shows the error. Without a field to fill in, the
- * focus starts on "Cancel". Resolves when the dialog has closed.
- * @param {{title: string, verb: string, content: (Node | string)[], submit: () => Promise<unknown>, isDangerous?: boolean}} form
- * @returns {Promise<void>} */
-export function showForm({ title, verb, content, submit, isDangerous = false }) {
+/** Show a modal form. While `submit` runs, it cannot be cancelled. If that throws, the dialog stays open and shows the
+ * error. Without a field to fill in, the focus starts on "Cancel". Resolves when the dialog has closed and `submit` has returned.
+ * @param {{title: string, verb: string, content: (Node | string)[], submit: () => Promise<unknown>, isDangerous?: boolean}} form */
+export async function showForm({ title, verb, content, submit, isDangerous = false }) {
   const error = make("p", { className: "error", attributes: { role: "alert" } });
+  const progress = make("p", { className: "note", attributes: { role: "status" } });
   const confirm = make("button", { className: `button ${isDangerous ? "danger" : "primary"}`, type: "submit", textContent: verb });
   const close = () => form.closest("dialog").close();
-  const form = formOf(title, content, error, make("div", { className: "buttons" }, button("Cancel", close), confirm));
-  form.onsubmit = async (/** @type {Event} */ event) => {
-    event.preventDefault();
-    if (form.ariaBusy) return;
-    form.ariaBusy = "true";
+  const cancel = button("Cancel", close);
+  const form = formOf(title, content, error, make("div", { className: "buttons" }, progress, cancel, confirm));
+  let work = Promise.resolve();
+
+  /** @param {boolean} isBusy */
+  function setBusy(isBusy) {
+    form.ariaBusy = isBusy ? "true" : null;
+    cancel.hidden = isBusy;
+    progress.textContent = isBusy ? "Working …" : "";
+  }
+
+  async function run() {
+    setBusy(true);
     error.textContent = "";
     try {
       await submit();
       close();
     } catch (failure) {
       error.textContent = messageOf(failure);
+      if (!form.isConnected) announce(messageOf(failure)); // A phone's back button closes any dialog.
     }
-    form.ariaBusy = null;
+    setBusy(false);
+  }
+
+  form.onsubmit = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    if (!form.ariaBusy) work = run();
   };
-  return showDialog(form);
+  await showDialog(form);
+  await work;
 }
 
 /** Report the result of an action, also to screen readers. It stays until it is closed or the view changes.

@@ -216,7 +216,7 @@ export class Playback {
       savedMs = timeStamp;
       this.#save();
     }, { signal });
-    video.addEventListener("error", () => fail(`This browser cannot decode the video (${video.error?.message || "unknown format"}).`), { signal });
+    video.addEventListener("error", () => fail("This browser cannot decode the video."), { signal });
     video.addEventListener("loadedmetadata", () => {
       // A browser that lacks the video codec plays the audio alone, without an error.
       if (this.#hasPicture && method === "direct" && video.videoWidth === 0) fail("This browser cannot show the video track.");

@@ -102,10 +102,11 @@ export function checkbox(entry, checked) {
   return make("label", { className: "pick" }, box);
 }
 
-// A click with Ctrl or Shift selects an entry instead of opening it.
+// A click selects an entry instead of opening it: with Ctrl or Shift, after “Select”, and by touch while others are selected.
 list.addEventListener("click", (event) => {
   const box = /** @type {Element} */ (event.target).closest(".tile")?.parentElement?.querySelector("input");
-  if (!box || !(event.ctrlKey || event.metaKey || event.shiftKey)) return;
+  const isSelecting = "selecting" in list.dataset || (/** @type {PointerEvent} */ (event).pointerType === "touch" && !bar.hidden);
+  if (!box || !(isSelecting || event.ctrlKey || event.metaKey || event.shiftKey)) return;
   event.preventDefault();
   event.stopPropagation();
   box.dispatchEvent(new MouseEvent("click", { shiftKey: event.shiftKey }));

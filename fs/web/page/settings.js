@@ -105,7 +105,12 @@ async function machineSections() {
 }
 
 async function load() {
-  const failure = (/** @type {unknown} */ error) => [note(messageOf(error))];
+  const said = new Set(); // Several sections usually fail for one reason.
+  const failure = (/** @type {unknown} */ error) => {
+    const isNew = !said.has(messageOf(error));
+    said.add(messageOf(error));
+    return isNew ? [note(messageOf(error))] : [];
+  };
   const signOut = () => fetch("/sign-out", { method: "POST" }).finally(() => location.replace("/"));
   const sections = await Promise.all([me.manages ? peopleSection(load).catch(failure) : [],
     me.manages ? foldersSection(load).catch(failure) : [], me.manages ? machineSections().catch(failure) : [], me.name ? accountSections(me, load).catch(failure) : []]);

@@ -1,5 +1,6 @@
 // The form to sign in. The page leads here when the server does not know the viewer, and then back to where they were.
 import { copyButton } from "./copy.js";
+import { refusal, unreachable } from "./text.js";
 
 const form = document.getElementById("sign-in");
 const trouble = document.getElementById("trouble");
@@ -8,8 +9,9 @@ const password = document.getElementById("password");
 
 async function signIn() {
   const body = JSON.stringify({ name: document.getElementById("name").value.trim(), password: password.value, page: true });
-  const answer = await fetch("/sign-in", { method: "POST", body });
-  if (!answer.ok) throw new Error((await answer.json().catch(() => ({}))).error ?? `The server returned HTTP ${answer.status}.`);
+  const answer = await fetch("/sign-in", { method: "POST", body }).catch(() => null);
+  if (!answer) throw unreachable();
+  if (!answer.ok) throw refusal(await answer.json().catch(() => null));
 }
 
 form.addEventListener("submit", async (event) => {
@@ -20,7 +22,7 @@ form.addEventListener("submit", async (event) => {
     await signIn();
     location.replace(`/${location.hash}`);
   } catch (error) {
-    trouble.textContent = error instanceof TypeError ? "The server does not respond. Is the library still mounted?" : error.message;
+    trouble.textContent = error.message;
     button.disabled = false;
     password.select();
   }

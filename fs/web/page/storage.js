@@ -66,11 +66,15 @@ async function build() {
     activity(status, inbox), details(status, samples));
 }
 
+/** Only a server that cannot read its mount's report shows that the library is down.
+ * @param {Error & {code?: string}} error */
+const failureVerdict = (error) => ({ state: ["ended", "read"].includes(error.code ?? "") ? "down" : "unknown", summary: error.message });
+
 async function refresh() {
   const mine = ++turn;
   clearTimeout(timer);
   const fresh = document.hidden ? null
-    : await build().catch((error) => make("div", {}, verdictHeadline({ state: "down", summary: messageOf(error) }, "")));
+    : await build().catch((error) => make("div", {}, verdictHeadline(failureVerdict(error), "")));
   if (mine !== turn || !isVisible) return;
   if (fresh) patch(byId("live"), fresh);
   timer = setTimeout(refresh, PAUSE_MS);
@@ -86,7 +90,9 @@ section.addEventListener("click", async ({ target }) => {
   } else if (disk && action === "details") {
     showDiskDetails(disk);
   } else {
-    announce(await runAction(action, node, disks, problems).catch(messageOf));
+    announce("");
+    const result = await runAction(action, node, disks, problems).catch(messageOf);
+    if (result) announce(result);
     refresh();
   }
 });
@@ -111,7 +117,7 @@ export function hideStorage() {
 /** @param {import("./verdict.js").Verdict} status */
 function showHealth({ state, problems: all = [] }) {
   const badge = byId("health");
-  const shown = Math.max(all.length, state === "ok" ? 0 : 1);
+  const shown = Math.max(all.length, ["ok", "unknown"].includes(state) ? 0 : 1);
   badge.dataset.state = state;
   badge.hidden = shown === 0;
   badge.replaceChildren(String(shown), make("span", { className: "unseen", textContent: shown === 1 ? " problem" : " problems" }));
@@ -119,6 +125,6 @@ function showHealth({ state, problems: all = [] }) {
 
 /** Keep the number of problems beside “Storage” current. */
 export async function watchHealth() {
-  if (!document.hidden) showHealth(await ask("/api/live").catch(() => ({ state: "down" })));
+  if (!document.hidden) showHealth(await ask("/api/live").catch(failureVerdict));
   setTimeout(watchHealth, HEALTH_PAUSE_MS);
 }

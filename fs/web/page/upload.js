@@ -4,7 +4,7 @@
 import { messageOf, post as postJson, showForm } from "./forms.js";
 import { isVideo } from "./kinds.js";
 import { checkSession, decodePath, encodePath, folderOf, nameOf } from "./path.js";
-import { ask, bytes, count, duration, make } from "./text.js";
+import { ask, bytes, count, duration, make, refusal } from "./text.js";
 
 const AT_ONCE = 3;
 const PIECE_MIN = 64 * 1024;
@@ -55,7 +55,7 @@ function post(upload, url, body) {
       if (request.status === 200) resolve(answer);
       else if (request.status >= 500 && request.status !== 507) reject(new Error(answer.error));
       else if (answer.code === "offset" || request.status === 404) reject(new Error());
-      else reject(new Refused(answer.error ?? `The server returned HTTP ${request.status}.`));
+      else reject(new Refused(refusal(answer).message));
     };
     request.onerror = () => reject(new Error("The connection was lost."));
     request.onabort = () => reject(new Stopped());

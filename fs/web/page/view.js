@@ -5,7 +5,7 @@
 // for a minute, and after an error: then the next one begins where the buffer ends.
 
 import { checkSession } from "./path.js";
-import { address } from "./text.js";
+import { address, refusal, unreachable } from "./text.js";
 import { Source } from "./tracks.js";
 
 const AHEAD_S = 30; // the buffer is filled so far ahead
@@ -39,11 +39,12 @@ export function openView(video, query, { audioMode, onWaiting, onFailure }) {
   // ---- the server ----
 
   async function ask(path, options) {
-    const answer = await fetch(address(path), { signal: abort.signal, ...options }).then(checkSession);
+    const answer = await fetch(address(path), { signal: abort.signal, ...options }).then(checkSession, (error) => {
+      throw error.name === "AbortError" ? error : unreachable();
+    });
     if (answer.ok) return answer;
-    const { error, code } = await answer.json();
-    if (["missing", "denied", "folder", "path", "parser"].includes(code)) throw new Final(error);
-    throw Object.assign(new Error(error), { code });
+    const error = refusal(await answer.json().catch(() => null));
+    throw ["missing", "denied", "folder", "path", "parser"].includes(error.code) ? new Final(error.message) : error;
   }
 
   function end(id) {
