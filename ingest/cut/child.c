@@ -66,7 +66,9 @@ void child_error_text(int err, char *ret, size_t bytes)
 {
     char text[AV_ERROR_MAX_STRING_SIZE];
 
-    av.av_strerror(err, text, sizeof(text));
+    /* The libraries use EINVAL for content that they cannot handle. */
+    if (err == AVERROR(EINVAL) || av.av_strerror(err, text, sizeof(text)) < 0)
+        snprintf(text, sizeof(text), "unsupported or damaged content");
     if (last_error[0] != '\0')
         snprintf(ret, bytes, "%s (%s)", text, last_error);
     else

@@ -12,10 +12,10 @@
 
 #define HEIF_FILE_BYTES_MAX (128 << 20)
 #define HEIF_VERSION_IOS_18 0x01120000 /* 1.18.0 */
-#define HEIF_BRANDS_BYTES 64 /* The box `ftyp` is no longer. */
+#define HEIF_BRANDS_BYTES   64         /* The box `ftyp` is no longer. */
 
 #define HEIF_FUNCTIONS(F)                                                                          \
-    F(heif_get_version_number) \
+    F(heif_get_version_number)                                                                     \
     F(heif_init)                                                                                   \
     F(heif_context_alloc)                                                                          \
     F(heif_context_set_max_decoding_threads)                                                       \
@@ -36,7 +36,8 @@ static bool has_failed(struct heif_error error)
     return error.code != heif_error_Ok;
 }
 
-static const char no_library[] = "HEIC photos need libheif, which the server lacks: install libheif1";
+static const char no_library[] =
+    "HEIC photos need libheif, which the server lacks: install libheif1";
 static const char old_library[] =
     "HEIC photos of iOS 18 and later need libheif 1.18, and the server's is older: on Debian 12, "
     "install libheif1 from bookworm-backports";

@@ -211,13 +211,26 @@ static bool is_secret(const char *word, size_t len, const char *origin, const ch
            (has_word(origin, word, len, may_be_part) || has_word(path, word, len, may_be_part));
 }
 
+/* Return the part of a response that is meant for people. `json` is its parsed form, or NULL. */
+static const char *message_of(const char *body, const struct vs_json *json)
+{
+    static const char *const keys[] = { "errorDescription", "description", "message", "error" };
+
+    for (size_t n = 0; n < sizeof(keys) / sizeof(keys[0]); n++)
+        if (vs_json_get_text(json, keys[n]) != NULL)
+            return vs_json_get_text(json, keys[n]);
+    body += strspn(body, " \t\r\n");
+    return *body == '<' || *body == '{' ? "" : body;
+}
+
 void alert_format_reason(const char *body, const char *origin, const char *path,
                          char ret[ALERT_REASON_BYTES])
 {
+    struct vs_json *json = NULL;
     size_t used = 0;
 
-    body += strspn(body, " \t\r\n");
-    for (const char *c = *body == '<' ? "" : body; *c != '\0';) {
+    (void)vs_json_parse(body, strlen(body), &json);
+    for (const char *c = message_of(body, json); *c != '\0';) {
         const bool is_encoded = c[0] == '%' && isxdigit((uint8_t)c[1]) && isxdigit((uint8_t)c[2]);
         const size_t word = word_length(c), len = is_encoded ? 3 : word > 0 ? word : 1;
         const bool is_hidden = word > 0 && is_secret(c, word, origin, path);
@@ -229,6 +242,7 @@ void alert_format_reason(const char *body, const char *origin, const char *path,
         used += n;
         c += len;
     }
+    vs_json_free(json);
     while (used > 0 && ret[used - 1] == ' ')
         used--;
     ret[used] = '\0';

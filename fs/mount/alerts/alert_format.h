@@ -32,7 +32,7 @@ struct alert_request {
 int alert_format_request(enum alert_format format, const char *json, struct alert_request *ret);
 
 /* Make one line of ASCII from the body of an error response. Servers quote the request, so each
- * word that is also in `origin` or `path` becomes "***". An HTML page gives "". */
+ * word that is also in `origin` or `path` becomes "***". HTML gives "", JSON its message. */
 void alert_format_reason(const char *body, const char *origin, const char *path,
                          char ret[ALERT_REASON_BYTES]);
 

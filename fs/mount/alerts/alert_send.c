@@ -177,6 +177,8 @@ static int url_send(struct alert_url *u, const struct alert_request *q, char *wh
     if (r >= 0)
         return vs_explain(-EIO, why, "HTTP status %d%s%s", r, reason[0] != '\0' ? ": " : "",
                           reason);
+    if (r == -EINVAL)
+        return vs_explain(r, why, "the host or the port of its URL is not valid");
     return vs_explain(r, why, "%s",
                       r == -EKEYREJECTED ? "its certificate is not trusted; see SSL_CERT_FILE"
                                          : vs_err_text(r));

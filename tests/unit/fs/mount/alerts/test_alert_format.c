@@ -60,6 +60,8 @@ static void an_error_does_not_quote_the_url(void **state)
         { "%2Fhook%3Ftoken%3Dse-cret", "%2F***%3Ftoken%3D***-***" },
         { "invalid token\x1b[2J for myhost", "invalid token [2J for ***" },
         { "\n<html>", "" },
+        { "{\"code\":40101,\"error\":\"no myhost\"}", "no ***" },
+        { "{\"code\":40101,\"err", "" },
     };
     char reason[ALERT_REASON_BYTES];
 
