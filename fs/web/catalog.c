@@ -16,7 +16,7 @@
 
 /* Two changes within one tick of a clock have the same ctime. */
 #define CATALOG_SETTLE_NS VS_NS_PER_S
-#define LIVE_CLIP_MS_MAX 6000 /* twice the usual length */
+#define LIVE_CLIP_MS_MAX  6000 /* twice the usual length */
 
 /* NOLINTBEGIN(misc-no-recursion) */
 
@@ -199,7 +199,8 @@ static bool is_short_clip(int dir, const char *name)
     char link[WEB_FD_PATH_BYTES], text[32] = "";
     uint64_t duration_ms;
 
-    if (fd < 0 || getxattr(web_fd_path(fd, link), "user.vstack.duration", text, sizeof(text) - 1) <= 0)
+    if (fd < 0 ||
+        getxattr(web_fd_path(fd, link), "user.vstack.duration", text, sizeof(text) - 1) <= 0)
         return false;
     return vs_conf_number(text, 1, LIVE_CLIP_MS_MAX, &duration_ms) == 0;
 }
@@ -212,7 +213,8 @@ bool catalog_find_other_half(int dir, const char *name, char ret[NAME_MAX + 1])
     char photo[NAME_MAX + 1], clip[NAME_MAX + 1];
     bool is_mov;
 
-    if (!find_with_extension(dir, name, clips, clip) || !find_with_extension(dir, name, photos, photo))
+    if (!find_with_extension(dir, name, clips, clip) ||
+        !find_with_extension(dir, name, photos, photo))
         return false;
     if (strcmp(name, photo) != 0 && strcmp(name, clip) != 0)
         return false;

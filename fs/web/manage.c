@@ -188,7 +188,7 @@ static size_t owner_stem_bytes(const struct names *all, const char *moved, const
 /* A file, and those that follow it. */
 struct move {
     struct target from, to;
-    struct names all;              /* of the old directory, before the move; none: nothing follows */
+    struct names all; /* of the old directory, before the move; none: nothing follows */
     char other_half[NAME_MAX + 1]; /* of a Live Photo, or "" */
     struct vs_json *followed;      /* their old paths, percent-encoded */
     unsigned left;                 /* Their new name is taken, or another video shares them. */
@@ -296,7 +296,8 @@ static bool move_file(struct http_req *q, const struct target *from, const struc
         reply_failure(q, r, to->path);
     else if (strncmp(to->path, from->path, len) == 0 && to->path[len] == '/')
         http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from->path);
-    else if (renameat2(from->dir, from->name, to->dir, to->name, replaces ? 0 : RENAME_NOREPLACE) < 0)
+    else if (renameat2(from->dir, from->name, to->dir, to->name, replaces ? 0 : RENAME_NOREPLACE) <
+             0)
         reply_failure(q, -errno, errno == EEXIST ? to->path : from->path);
     else
         return true;

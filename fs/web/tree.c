@@ -6,7 +6,8 @@
  *   GET /archive?path=       the folder as a tar archive, in the format of GNU tar
  *
  * Happy path: one walk finds all entries, so the length of the archive is known, and the files are
- * read while it is sent. Failure modes: 403 if an entry is not readable; 409 if a file is lost; 413 beyond ENTRIES_MAX; a file that changes its size or becomes unreadable cuts off the download. */
+ * read while it is sent. Failure modes: 403 if an entry is not readable; 409 if a file is lost; 413
+ * beyond ENTRIES_MAX; a file that changes its size or becomes unreadable cuts off the download. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/trash/request.h"

@@ -1,8 +1,9 @@
 /* GET /view/related?path=: a video's subtitle files, and the video that follows it.
  *
  * Happy path: one pass over the video's directory. After the last episode of "Season 1" comes the
- * first of "Season 2". The clip of a Live Photo is no episode. The holder of a share link learns only of the files that the link covers.
- * Failure modes: in a directory of more than RELATED_NAMES_MAX names, the rest is ignored. */
+ * first of "Season 2". The clip of a Live Photo is no episode. The holder of a share link learns
+ * only of the files that the link covers. Failure modes: in a directory of more than
+ * RELATED_NAMES_MAX names, the rest is ignored. */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/text/name_order.h"
@@ -67,7 +68,8 @@ static void visit_file(struct search *s, const struct dirent *e)
         return;
     if (strcmp(e->d_name, s->name) == 0)
         s->is_live_clip = is_live_clip(s, e->d_name);
-    if ((type->traits & FILE_PLAYABLE) != 0 && comes_next(s, e->d_name) && !is_live_clip(s, e->d_name))
+    if ((type->traits & FILE_PLAYABLE) != 0 && comes_next(s, e->d_name) &&
+        !is_live_clip(s, e->d_name))
         snprintf(s->next, sizeof(s->next), "%s", e->d_name);
     if (sidecar_stem_bytes(e->d_name) > stem && strncmp(e->d_name, s->name, stem) == 0 &&
         e->d_name[stem] == '.')

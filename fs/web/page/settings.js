@@ -106,10 +106,11 @@ async function machineSections() {
 
 async function load() {
   const said = new Set(); // Several sections usually fail for one reason.
-  const failure = (/** @type {unknown} */ error) => {
-    const isNew = !said.has(messageOf(error));
-    said.add(messageOf(error));
-    return isNew ? [note(messageOf(error))] : [];
+  const failure = (/** @type {Error & {code?: string}} */ error) => {
+    const text = error.code === "denied" ? "The library's own settings are for root and the owner of the mount." : error.message;
+    const isNew = !said.has(text);
+    said.add(text);
+    return isNew ? [note(text)] : [];
   };
   const signOut = () => fetch("/sign-out", { method: "POST" }).finally(() => location.replace("/"));
   const sections = await Promise.all([me.manages ? peopleSection(load).catch(failure) : [],
