@@ -103,6 +103,16 @@ def lost(b):
     b.wait("return !document.querySelector('#player').open")
 
 
+def archive(b):
+    for width in (390, 1280):
+        screen(b, width)
+        b.open(f"{URL}#/Family")
+        press(b, "#download-folder")
+        shows(b, "#notice", "This folder cannot be downloaded, because 'Family/v0")
+        press(b, "#go-storage")
+        shows(b, ".problem", "cannot be read")
+
+
 def paste(b, pattern):
     """Run the command that the card offers to copy, once it has this text."""
     shows(b, ".problem .remedy", pattern)

@@ -53,8 +53,8 @@ mkdir -p "$MNT/Birthday/scratch/deep"
 touch "$MNT/Birthday/"{scratch/deep/a,download.part}
 vs trash policy "$MNT/Birthday/scratch" off >/dev/null
 deletion_of() { get "/api/deletion?path=$1" | jq -r '"\(.files) \(.unkept_files) \(.days)"'; }
-equal "a folder" "$(deletion_of Birthday)" "12 2 7"
-equal "a file" "$(deletion_of photo.jpg)" "1 0 7"
+equal "a folder" "$(deletion_of Birthday)" "12 2 365"
+equal "a file" "$(deletion_of photo.jpg)" "1 0 365"
 equal "a file below the policy off" "$(deletion_of Birthday/scratch/deep/a)" "1 1 0"
 
 echo "== earlier versions"

@@ -28,5 +28,5 @@ vs mirror --yes "$MNT" "$WORK/mirror"
 vs_umount
 rm -r "$DATA"/nodes/n[123]
 vs_mount --web 127.0.0.1:0 --web-manage
-visit lost dead_disks
+visit lost archive dead_disks
 same "$clip" "$MNT/Family/v2.mp4"

@@ -37,15 +37,16 @@ static bool belongs(const char *name)
 static void sidecar_names_of_media_servers_and_cameras_belong_to_the_video(void **state)
 {
     static const char *const names[] = {
-        "Film.srt",         "Film.default.en.forced.ass",
-        "Film.en.hi.SRT",   "Film.eng.smi",
-        "Film.idx",         "Film.sub",
-        "Film.mks",         "Film.English Commentary.en.mp3",
-        "Film.german.ac3",  "Film.forced.en.dts",
-        "Film.nfo",         "Film.info.json",
-        "Film-poster.webp", "Film-fanart-2.jpg",
-        "Film-fanart2.jpg", "Film.jpg", "Film.cover.jpg", "Film.mkv.jpg", "Film.mkv.cover.jpg",
-        "FilmM01.XML",
+        "Film.srt",           "Film.default.en.forced.ass",
+        "Film.en.hi.SRT",     "Film.eng.smi",
+        "Film.idx",           "Film.sub",
+        "Film.mks",           "Film.English Commentary.en.mp3",
+        "Film.german.ac3",    "Film.forced.en.dts",
+        "Film.nfo",           "Film.info.json",
+        "Film-poster.webp",   "Film-fanart-2.jpg",
+        "Film-fanart2.jpg",   "Film.jpg",
+        "Film.cover.jpg",     "Film.mkv.jpg",
+        "Film.mkv.cover.jpg", "FilmM01.XML",
     };
 
     (void)state;
@@ -57,8 +58,10 @@ static void sidecar_names_of_media_servers_and_cameras_belong_to_the_video(void 
 static void similar_names_do_not_belong_to_the_video(void **state)
 {
     static const char *const names[] = {
-        "Film2.srt", "Film2.jpg", "Film-2.srt", "Film-2024.jpg", "Film-noir.jpg", "Film-.jpg",
-        "Film.mp4",  "Film.srtx", "Film.txt",   "Film",          "Film.", "F.srt", "Film-1.jpg", "Film-30.png", "Film.beach.jpg", "Film.0001.png", "Film..jpg", "Film.mkv-1.jpg",
+        "Film2.srt",     "Film2.jpg", "Film-2.srt",     "Film-2024.jpg", "Film-noir.jpg",
+        "Film-.jpg",     "Film.mp4",  "Film.srtx",      "Film.txt",      "Film",
+        "Film.",         "F.srt",     "Film-1.jpg",     "Film-30.png",   "Film.beach.jpg",
+        "Film.0001.png", "Film..jpg", "Film.mkv-1.jpg",
     };
 
     (void)state;
