@@ -289,18 +289,18 @@ static int prepare_to_replace(const struct target *from, const struct target *to
 static bool move_file(struct http_req *q, const struct target *from, const struct target *to,
                       bool replaces)
 {
-    const size_t len = strlen(from->path);
     const int r = replaces ? prepare_to_replace(from, to) : 0;
 
-    if (r < 0)
+    if (r < 0) {
         reply_failure(q, r, to->path);
-    else if (strncmp(to->path, from->path, len) == 0 && to->path[len] == '/')
-        http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from->path);
-    else if (renameat2(from->dir, from->name, to->dir, to->name, replaces ? 0 : RENAME_NOREPLACE) <
-             0)
-        reply_failure(q, -errno, errno == EEXIST ? to->path : from->path);
-    else
+        return false;
+    }
+    if (renameat2(from->dir, from->name, to->dir, to->name, replaces ? 0 : RENAME_NOREPLACE) == 0)
         return true;
+    if (errno == EINVAL)
+        http_reply_error(q, 400, "invalid", "'%.300s' cannot move into itself.", from->path);
+    else
+        reply_failure(q, -errno, errno == EEXIST ? to->path : from->path);
     return false;
 }
 
