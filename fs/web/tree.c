@@ -1,15 +1,17 @@
 /* Requests about a whole folder:
  *
  *   GET /api/usage?path=     the number and size of the files
- *   GET /api/deletion?path=  the same, and how many of them the trash would not keep
+ *   GET /api/deletion?path=  the same, how many of them the trash would not keep, and the other
+ *                            half of a Live Photo
  *   GET /archive?path=       the folder as a tar archive, in the format of GNU tar
  *
  * Happy path: one walk finds all entries, so the length of the archive is known, and the files are
- * read while it is sent. Failure modes: 403 if an entry is not readable; 413 beyond ENTRIES_MAX; a
- * file that changes its size or cannot be read cuts off the download. */
+ * read while it is sent. Failure modes: 403 if an entry is not readable; 409 if a file is lost; 413
+ * beyond ENTRIES_MAX; a file that changes its size or becomes unreadable cuts off the download. */
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/trash/request.h"
+#include "fs/web/sidecar.h"
 #include "fs/web/web.h"
 #include "meta/model/trash.h"
 #include <fcntl.h>
@@ -17,6 +19,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/xattr.h>
 
 #define ENTRIES_MAX     200000
 #define PATHS_BYTES_MAX (32u << 20)
@@ -78,6 +81,14 @@ static bool link_is_hidden(const struct tree *t, const char *path)
     return target < 0;
 }
 
+static bool is_lost(int fd)
+{
+    char link[WEB_FD_PATH_BYTES], state[sizeof("lost")] = "";
+
+    return getxattr(web_fd_path(fd, link), "user.vstack.state", state, sizeof(state) - 1) > 0 &&
+           strcmp(state, "lost") == 0;
+}
+
 static int tree_add(struct tree *t, const char *path)
 {
     VS_AUTO_FD int fd = web_open_no_links(t->folder, path, O_PATH | O_NOFOLLOW);
@@ -95,6 +106,8 @@ static int tree_add(struct tree *t, const char *path)
         return 0;
     if (t->is_archive && S_ISREG(st.st_mode) && web_check_access(fd, R_OK) == -EACCES)
         return -EACCES;
+    if (t->is_archive && S_ISREG(st.st_mode) && is_lost(fd))
+        return -VS_ELOST;
     t->path_bytes += strlen(path) + strlen(target);
     if (t->count == ENTRIES_MAX || t->path_bytes > PATHS_BYTES_MAX)
         return -E2BIG;
@@ -162,6 +175,11 @@ static struct tree *tree_of(struct web *w, struct http_req *q, bool is_archive)
         r = tree_walk(t, path);
     if (r == -E2BIG)
         http_reply_error(q, 413, "size", "This folder has too many files; choose a subfolder.");
+    else if (r == -VS_ELOST)
+        http_reply_error(q, 409, "lost",
+                         "This folder cannot be downloaded, because '%.300s' cannot be read: too "
+                         "many of the disks that hold it are missing or damaged.",
+                         path);
     else if (r < 0)
         web_reply_error(q, r, path);
     return r == 0 ? t : NULL;
@@ -261,6 +279,25 @@ bool web_trash_keeps(const struct web *w, const char *path)
     return keeps;
 }
 
+/* It is only named, so that a deletion removes nothing but the path that it is given. */
+static void set_other_half(struct vs_json *j, const struct tree *t)
+{
+    char path[WEB_PATH_BYTES], half[NAME_MAX + 1], url_path[WEB_PATH_ENCODED_BYTES];
+    VS_AUTO_FD int dir = -1;
+    const char *name;
+
+    if (t->count != 1 || !S_ISREG(t->v[0].mode))
+        return;
+    name = t->v[0].path + t->skip;
+    snprintf(path, sizeof(path), "%.*s", (int)t->skip, t->v[0].path);
+    dir = web_open_no_links(t->folder, path, O_PATH | O_DIRECTORY);
+    if (dir < 0 || !catalog_find_other_half(dir, name, half) ||
+        !sidecar_follow(name, t->v[0].path, half, path, sizeof(path)))
+        return;
+    web_path_encode(path, url_path);
+    vs_json_set_text(j, "other_half", url_path);
+}
+
 static void deletion_answer(struct web *w, struct http_req *q)
 {
     const struct tree *t = tree_of(w, q, false);
@@ -272,6 +309,7 @@ static void deletion_answer(struct web *w, struct http_req *q)
     j = usage_json(t);
     vs_json_set_u64(j, "unkept_files", count_unkept_files(w, t, &days_max));
     vs_json_set_u64(j, "days", days_max);
+    set_other_half(j, t);
     http_reply_header(q, "Cache-Control", "no-store");
     http_reply_json(q, 200, j);
 }

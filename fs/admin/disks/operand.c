@@ -70,9 +70,12 @@ static int confirm_and_prepare(struct disk_operands *o, bool is_named)
 static int prepare_chosen(struct disk_operands *o, bool is_named)
 {
     const struct erasure_request request = { .status = o->status, .may_ask = may_erase(o) };
+    const unsigned written = DISK_OFFER(DISK_BLANK) | DISK_OFFER(DISK_USED);
     char why[VS_WHY_BYTES];
     int code = 0;
 
+    if (disk_choice_count(o->list, DISK_FOR_LIBRARY, written) > 0 && o->check_purpose != NULL)
+        code = o->check_purpose(o->arg);
     for (struct host_disk *d = o->list->disks; d < o->list->disks + o->list->count; d++) {
         const bool is_to_be_erased = d->role != DISK_UNUSED && d->content == DISK_USED;
 

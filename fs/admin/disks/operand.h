@@ -13,6 +13,10 @@ struct disk_operands {
     bool is_confirmed;   /* --yes */
     /* The status of the library. Only with it, and on a terminal, is a used disk offered. */
     const struct vs_json *status;
+    /* NULL, or called before a disk is erased or formatted. An exit code other than 0 prevents
+     * that. */
+    int (*check_purpose)(void *arg);
+    void *arg;
     /* Holds the mount points. The caller frees it, also after an error; NULL without a device. */
     struct disk_list *list;
 };

@@ -20,6 +20,8 @@ let isVisible = false;
 let manages = false;
 /** @type {import("./disks.js").Disk[]} */
 let disks = [];
+/** @type {import("./verdict.js").Problem[]} */
+let problems = [];
 /** @type {{at: number, status: Status | null}} */
 let full = { at: -Infinity, status: null };
 let past = { at: -Infinity, samples: [] };
@@ -34,7 +36,8 @@ async function recentSamples() {
  * @param {Status} status */
 async function addLostFiles(status) {
   if (status.state !== "lost" || !status.problems || status.problems[0].files) return;
-  if (performance.now() - full.at > HEALTH_PAUSE_MS) full = { at: performance.now(), status: await ask("/api/status").catch(() => null) };
+  const hasOtherDisks = String(full.status?.problems?.[0]?.nodes) !== String(status.problems[0].nodes); // Its command would be outdated.
+  if (performance.now() - full.at > (hasOtherDisks ? PAUSE_MS : HEALTH_PAUSE_MS)) full = { at: performance.now(), status: await ask("/api/status").catch(() => null) };
   if (full.status?.state !== "lost" || !full.status.problems) return;
   status.problems[0] = full.status.problems[0];
   status.summary = full.status.summary;
@@ -57,16 +60,21 @@ async function build() {
   for (const file of check?.report?.files ?? []) file.path = file.path.replace(`${status.mountpoint}/`, "");
   await addLostFiles(status);
   disks = status.nodes ?? [];
+  problems = status.problems ?? [];
   showHealth(status);
   return make("div", {}, overview(status), maintenanceResults(drill, check), diskGroups(disks, status.repair ?? {}),
     activity(status, inbox), details(status, samples));
 }
 
+/** Only a server that cannot read its mount's report shows that the library is down.
+ * @param {Error & {code?: string}} error */
+const failureVerdict = (error) => ({ state: ["ended", "read"].includes(error.code ?? "") ? "down" : "unknown", summary: error.message });
+
 async function refresh() {
   const mine = ++turn;
   clearTimeout(timer);
   const fresh = document.hidden ? null
-    : await build().catch((error) => make("div", {}, verdictHeadline({ state: "down", summary: messageOf(error) }, "")));
+    : await build().catch((error) => make("div", {}, verdictHeadline(failureVerdict(error), "")));
   if (mine !== turn || !isVisible) return;
   if (fresh) patch(byId("live"), fresh);
   timer = setTimeout(refresh, PAUSE_MS);
@@ -82,7 +90,9 @@ section.addEventListener("click", async ({ target }) => {
   } else if (disk && action === "details") {
     showDiskDetails(disk);
   } else {
-    announce(await runAction(action, node, disks));
+    announce("");
+    const result = await runAction(action, node, disks, problems).catch(messageOf);
+    if (result) announce(result);
     refresh();
   }
 });
@@ -105,9 +115,9 @@ export function hideStorage() {
 }
 
 /** @param {import("./verdict.js").Verdict} status */
-function showHealth({ state, problems = [] }) {
+function showHealth({ state, problems: all = [] }) {
   const badge = byId("health");
-  const shown = Math.max(problems.length, state === "ok" ? 0 : 1);
+  const shown = Math.max(all.length, ["ok", "unknown"].includes(state) ? 0 : 1);
   badge.dataset.state = state;
   badge.hidden = shown === 0;
   badge.replaceChildren(String(shown), make("span", { className: "unseen", textContent: shown === 1 ? " problem" : " problems" }));
@@ -115,6 +125,6 @@ function showHealth({ state, problems = [] }) {
 
 /** Keep the number of problems beside “Storage” current. */
 export async function watchHealth() {
-  if (!document.hidden) showHealth(await ask("/api/live").catch(() => ({ state: "down" })));
+  if (!document.hidden) showHealth(await ask("/api/live").catch(failureVerdict));
   setTimeout(watchHealth, HEALTH_PAUSE_MS);
 }

@@ -7,7 +7,7 @@ import { ask, bytes, count, make } from "./text.js";
 import { viewPhotos } from "./viewer.js";
 
 /** @typedef {{id?: number, path: string, path_hex?: string, type: string, change: string, time_s: number, size: number, hold?: string,
- *   snapshot?: string, class?: string}} Item */
+ *   snapshot?: string, class?: string, deleted_with?: number}} Item */
 /** @typedef {{path: string, path_hex?: string, action: string, was?: string, error?: string, name_taken?: boolean, last_copy?: boolean}} Change */
 
 const PREVIEW_ROWS = 100;
@@ -32,7 +32,7 @@ export function previewVerb(item) {
 export function openVersion(item) {
   const path = `.vstack/snapshots/${item.snapshot}/${exactPath(item)}`;
   const entry = { path, name: `${nameOf(path)}, as before ${moment(item.time_s)}`, size: item.size, isVersion: true };
-  if (isPhoto(item.path)) viewPhotos([entry], entry);
+  if (isPhoto(item.path)) viewPhotos(entry);
   else play(entry);
 }
 
