@@ -120,6 +120,7 @@ is_free() { python3 -c 'import os, sys; os.open(sys.argv[1], os.O_EXCL)' "$devic
 await "$PATIENCE_S" is_free
 refused 'ntfs, "Backup": 1 file, 8 B \(video\)' "${declining[@]}"
 new_disk other 1G
+give_serial other OTHER-0002
 used_disk :
 mkfs.btrfs -q "$disk" "$DISKS/other"
 untouched=$(changes_of other)
@@ -167,4 +168,5 @@ vs_umount
 DATA=$CASE_DIR/another
 vs_mount
 refused 'nothing was changed' "$terminal" 'see=Use USED-0001' 'key=n\n' -- "${add[@]}"
-equal "loop devices that look into it" "$(losetup --noheadings --associated "$device")" ''
+has_no_view() { [ -z "$(losetup --noheadings --associated "$device")" ]; }
+await "$PATIENCE_S" has_no_view
