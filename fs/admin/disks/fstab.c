@@ -33,13 +33,22 @@ bool fstab_find_mount_point(const struct host_disk *d, char ret[DISK_PATH_BYTES]
     return true;
 }
 
+/* findmnt would otherwise look for a device with this label, which several disks may have. */
+static bool has_source(const char *source)
+{
+    char why[VS_WHY_BYTES];
+
+    return program_run(PROGRAM_ARGV("findmnt", "--fstab", "--nocanonicalize", "--source", source),
+                       NULL, NULL, why) == 0;
+}
+
 bool fstab_has_tag(const char *tag, const char *value)
 {
-    char source[DISK_PATH_BYTES], why[VS_WHY_BYTES];
+    char plain[DISK_PATH_BYTES], quoted[DISK_PATH_BYTES];
 
-    snprintf(source, sizeof(source), "%s=%s", tag, value);
-    return value[0] != '\0' && program_run(PROGRAM_ARGV("findmnt", "--fstab", "--source", source),
-                                           NULL, NULL, why) == 0;
+    snprintf(plain, sizeof(plain), "%s=%s", tag, value);
+    snprintf(quoted, sizeof(quoted), "%s=\"%s\"", tag, value);
+    return value[0] != '\0' && (has_source(plain) || has_source(quoted));
 }
 
 static const char *escape_path(const char *path, char ret[ESCAPED_BYTES])

@@ -86,7 +86,7 @@ is_closed() { ! find /proc/[0-9]*/fd -lname "$device" 2>/dev/null | finds .; }
 await "$PATIENCE_S" is_closed
 
 echo "== /etc/fstab names it"
-for source in "UUID=$(blkid -p -o value -s UUID "$device")" LABEL=old "$device"; do
+for source in "UUID=$(blkid -p -o value -s UUID "$device")" LABEL=old 'LABEL="old"' "$device"; do
     echo "$source /mnt/old ext4 defaults 0 0" >/etc/fstab
     refused 'fstab mounts it'
 done
