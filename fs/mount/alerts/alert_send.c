@@ -157,6 +157,19 @@ void alert_url_close(struct alert_url *u)
     explicit_bzero(u->path, sizeof(u->path));
 }
 
+static const char *describe_http_status(int status)
+{
+    if (status == 401 || status == 403)
+        return "the service denies access";
+    if (status == 404 || status == 410)
+        return "the service does not know this address";
+    if (status == 429)
+        return "the service has got too many messages";
+    if (status >= 500)
+        return "the service has failed";
+    return status < 400 ? "the service redirects to another address" : "the service refuses it";
+}
+
 static int url_send(struct alert_url *u, const struct alert_request *q, char *why)
 {
     const struct one_question question = { .origin = u->origin,
@@ -175,8 +188,8 @@ static int url_send(struct alert_url *u, const struct alert_request *q, char *wh
         return 0;
     alert_format_reason(body, u->origin, u->path, reason);
     if (r >= 0)
-        return vs_explain(-EIO, why, "HTTP status %d%s%s", r, reason[0] != '\0' ? ": " : "",
-                          reason);
+        return vs_explain(-EIO, why, "%s%s%s", describe_http_status(r),
+                          reason[0] != '\0' ? ": " : "", reason);
     if (r == -EINVAL)
         return vs_explain(r, why, "the host or the port of its URL is not valid");
     return vs_explain(r, why, "%s",

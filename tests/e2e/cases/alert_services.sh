@@ -14,9 +14,9 @@ vs_refused 'alert heartbeat: not delivered: the service does not know this check
 vs_remount --alert-url http://127.0.0.1:99999/x
 vs_refused 'not delivered: the host or the port of its URL is not valid' alert test --mount "$MNT"
 vs_remount --alert-url "$server/api/webhooks/2/hunter2" --heartbeat-url "$server/hunter2"
-vs_refused 'alert url: not delivered: HTTP status 404: Unknown Webhook /api/webhooks/[*]{3}/[*]{3}$' \
+vs_refused 'alert url: not delivered: the service does not know this address: Unknown Webhook /api/webhooks/[*]{3}/[*]{3}$' \
     alert test --mount "$MNT"
-vs_refused 'alert heartbeat: not delivered: HTTP status 404: no such check' alert test --mount "$MNT"
+vs_refused 'alert heartbeat: not delivered: the service does not know this address: no such check' alert test --mount "$MNT"
 head -c "$MIB" /dev/urandom >"$MNT/$name"
 sync "$MNT/$name"
 await_full_redundancy

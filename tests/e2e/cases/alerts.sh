@@ -54,7 +54,7 @@ vs restart "$MNT" >/dev/null
 equal "a test in the next worker" "$(vs alert test --mount "$MNT")" $'alert command: delivered\nalert url: delivered'
 touch "$WORK/fail"
 vs_refused "exited with status 7" alert test --mount "$MNT"
-vs_refused "HTTP status 503" alert test --mount "$MNT"
+vs_refused "the service has failed" alert test --mount "$MNT"
 
 # ---- a fault while both receivers fail, and its end ----------------------------------------------
 
