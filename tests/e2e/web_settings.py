@@ -30,6 +30,12 @@ def make_blank(disk):
         os.fsync(device.fileno())
 
 
+def offers_cancel_while_busy(b):
+    """Submit the form, and look at it before any response can arrive."""
+    return b.run("""document.querySelector(arguments[0]).click();
+                    return document.querySelector('dialog.form').innerText.includes('Cancel')""", SUBMIT)
+
+
 def refusals(b):
     """The helper does not rely on the dialog."""
     devices = b.run("return fetch('/api/devices').then((r) => r.json())")["devices"]
@@ -52,7 +58,7 @@ def replace(b):
     make_blank("new")
     shows(b, SUBMIT, "Format and replace")
     look(b, "replace")
-    b.click(SUBMIT)
+    check("Cancel during the format", "", not offers_cancel_while_busy(b))
     shows(b, "#notice", "n3 is now empty")
     b.wait("return document.querySelector('.verdict').dataset.state === 'ok'")
 
@@ -91,19 +97,32 @@ def alerts(b):
     b.keys((WORK / "url").read_text().strip().replace("secret-topic", "another") + ENTER)
     shows(b, "dialog.form .error", "nothing was changed")
     (WORK / "fail").unlink()
-    confirm(b)
+    check("Cancel during the test", "", not offers_cancel_while_busy(b))
+    form_closes(b)
     press(b, "#alert-test")
     shows(b, "#notice", "A test was sent.")
     look(b, "settings")
 
 
 def late_refusal(b):
-    """A disk that was formatted is reported, even if the command then changes nothing."""
+    """What can be known is refused first. A disk that was formatted is reported, even if the command then changes nothing."""
+    def post(url):
+        return b.run("return fetch(arguments[0], {method: 'POST'}).then((r) => r.json())", url)
+
+    def await_state(state):
+        b.wait(f"return fetch('/api/live').then((r) => r.json()).then((r) => r.nodes[0].state === '{state}')")
+
     make_blank("spare")
     disk = b.wait("return fetch('/api/devices').then((r) => r.json()).then((r) => r.devices.find((d) => d.blank))")
-    error = b.run("return fetch(arguments[0], {method: 'POST'}).then((r) => r.json())",
-                  f"/api/node?action=replace&node=n1&sequence={disk['sequence']}&serial={disk['serial']}")["error"]
-    check("the refusal", error, error.startswith("The new disk is now formatted") and "n1 is up" in error)
+    replacement = f"/api/node?action=replace&node=n1&sequence={disk['sequence']}&serial={disk['serial']}"
+    error = post(replacement)["error"]
+    check("the early refusal", error, error.startswith("n1 is up") and not any((DISKS / "spare").open("rb").read(4096)))
+    post("/api/drain?node=n1")
+    await_state("draining")
+    error = post(replacement)["error"]
+    check("the late refusal", error, error.startswith("The new disk is now formatted") and "n1 is up" in error)
+    post("/api/drain?node=n1&stop=1")
+    await_state("up")
 
 
 with Browser(1366, 768, arguments=("--ignore-certificate-errors",)) as browser:

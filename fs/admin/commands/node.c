@@ -7,6 +7,7 @@
 #include "fs/admin/commands/work_wait.h"
 #include "fs/admin/disks/choice.h"
 #include "fs/admin/disks/operand.h"
+#include "fs/admin/disks/replacement.h"
 #include "fs/admin/host/units.h"
 #include "fs/admin/support/shown.h"
 #include "fs/admin/up/node_cluster.h"
@@ -19,8 +20,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
-
-#define RESERVE_PERCENT_USUAL 5 /* the default of --reserve */
 
 /* ---- faults ---- */
 
@@ -156,7 +155,7 @@ static int check_replacement_size(const struct cli_args *a, const char *file, co
     if (statvfs(dir, &st) < 0)
         return 0;
     available = (uint64_t)st.f_bavail * st.f_frsize;
-    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * RESERVE_PERCENT_USUAL;
+    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * REPLACEMENT_RESERVE_PERCENT;
     available = available > reserve ? available - reserve : 0;
     needed = bytes_to_rebuild(a, file, name);
     if (needed <= available)
@@ -323,11 +322,9 @@ static int create_node(const struct cli_args *a, const char *name, const char *p
     return a->wait ? work_wait_node(a, WORK_REPLACE, node.name) : 0;
 }
 
-/* Refuse a replacement that would lose files before its disk is formatted. `arg` is the command's
- * struct cli_args. Returns the exit code. */
-static int check_replaced_node(void *arg)
+/* Refuse a replacement that would lose files. Returns the exit code. */
+static int check_replaced_node(const struct cli_args *a)
 {
-    const struct cli_args *a = arg;
     const struct node_change removal = { .name = a->rest[0],
                                          .state = NS_NODE_GONE,
                                          .is_dry_run = true };
@@ -342,11 +339,36 @@ static int check_replaced_node(void *arg)
     return vs_json_get(answer, "needed") != NULL ? cli_fail("%s", cli_text(answer, "needed")) : 0;
 }
 
+struct replacement {
+    struct cli_args *args;
+    const struct vs_json *old; /* the node in the status */
+};
+
+/* The checks before the new disk is formatted. Returns the exit code. */
+static int check_replacement(void *arg, const struct host_disk *d)
+{
+    const struct replacement *r = arg;
+    const bool has_failed = cli_state_is(r->old, "down") || cli_state_is(r->old, "readonly");
+    char why[VS_WHY_BYTES];
+    const int result = replacement_check(r->old, d->bytes, why);
+
+    if (has_failed && !r->args->give_up_files && check_replaced_node(r->args) != 0)
+        return 1;
+    if (result != -ENOSPC)
+        return result < 0 ? cli_fail("%s", why) : 0;
+    (void)cli_fail(
+        "warning: %s; what fits on no other node keeps its reduced redundancy until you add a disk",
+        why);
+    r->args->yes = cli_require_consent(r->args->yes) == 0; /* The later check does not ask again. */
+    return !r->args->yes;
+}
+
 /* The same as create_node(), where `operand` may also be a device, or NULL to ask for one. */
 static int create_node_on_disk(struct cli_args *a, const char *name, const char *operand)
 {
     char purpose[CLI_NAME_BYTES * 2] = "add it to the library";
-    struct disk_operands disk = { .purpose = purpose, .is_confirmed = a->yes, .arg = a };
+    struct replacement replacement = { .args = a };
+    struct disk_operands disk = { .purpose = purpose, .is_confirmed = a->yes, .arg = &replacement };
     CLI_AUTO_JSON struct vs_json *status = NULL;
     const struct vs_json *old = NULL;
     int code;
@@ -361,8 +383,8 @@ static int create_node_on_disk(struct cli_args *a, const char *name, const char 
         if (old == NULL)
             return cli_fail("there is no node %s; `vstackfs nodes` lists them", name);
         snprintf(purpose, sizeof(purpose), "rebuild %.*s on it", CLI_NAME_BYTES, name);
-        if (!a->give_up_files && (cli_state_is(old, "down") || cli_state_is(old, "readonly")))
-            disk.check_purpose = check_replaced_node;
+        replacement.old = old;
+        disk.check_purpose = check_replacement;
     }
     if (operand == NULL)
         code = disk_operands_ask(&disk, &operand);

@@ -4,6 +4,7 @@
 #include "common/os/dir.h"
 #include "common/os/mount_table.h"
 #include "fs/admin/disks/prepare.h"
+#include "fs/admin/disks/replacement.h"
 #include "fs/admin/host/config_dir.h"
 #include "fs/admin/support/command.h"
 #include <fcntl.h>
@@ -85,7 +86,7 @@ int disk_offer_devices(struct vs_json *result, char why[VS_WHY_BYTES])
 }
 
 int disk_offer_prepare(uint64_t sequence, const char *serial, enum disk_role role,
-                       char ret[PATH_MAX], char why[VS_WHY_BYTES])
+                       const struct vs_json *replaced, char ret[PATH_MAX], char why[VS_WHY_BYTES])
 {
     VS_AUTO_FD int lock = machine_lock(why);
     VS_AUTO_FREE struct disk_list *list = NULL;
@@ -97,6 +98,8 @@ int disk_offer_prepare(uint64_t sequence, const char *serial, enum disk_role rol
             continue;
         if (d->content != DISK_BLANK && d->content != DISK_EMPTY)
             return vs_explain(-EINVAL, why, "cannot use %s (%s)", d->name, d->note);
+        if (replaced != NULL && replacement_check(replaced, d->bytes, why) < 0)
+            return -EINVAL;
         d->role = role;
         if (disks_plan(list, why) < 0 || disks_prepare(list, why) < 0)
             return -EIO;

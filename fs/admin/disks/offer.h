@@ -15,8 +15,9 @@ int disk_offer_find_mounted(uint64_t mount_id, char ret[PATH_MAX], char why[VS_W
 
 /* Set "devices": the disks that can be prepared, and those that a user may expect to be. */
 int disk_offer_devices(struct vs_json *result, char why[VS_WHY_BYTES]);
-/* Format the disk if it is blank, and mount it. `ret` is its mount point. */
+/* Format the disk if it is blank, and mount it. `replaced` is NULL, or the status of the node whose
+ * place it is to take. `ret` is its mount point. */
 int disk_offer_prepare(uint64_t sequence, const char *serial, enum disk_role role,
-                       char ret[PATH_MAX], char why[VS_WHY_BYTES]);
+                       const struct vs_json *replaced, char ret[PATH_MAX], char why[VS_WHY_BYTES]);
 
 #endif

@@ -75,7 +75,7 @@ static int prepare_chosen(struct disk_operands *o, bool is_named)
     int code = 0;
 
     if (disk_choice_count(o->list, DISK_FOR_LIBRARY, written) > 0 && o->check_purpose != NULL)
-        code = o->check_purpose(o->arg);
+        code = o->check_purpose(o->arg, first_chosen(o->list));
     for (struct host_disk *d = o->list->disks; d < o->list->disks + o->list->count; d++) {
         const bool is_to_be_erased = d->role != DISK_UNUSED && d->content == DISK_USED;
 

@@ -15,7 +15,7 @@ struct disk_operands {
     const struct vs_json *status;
     /* NULL, or called before a disk is erased or formatted. An exit code other than 0 prevents
      * that. */
-    int (*check_purpose)(void *arg);
+    int (*check_purpose)(void *arg, const struct host_disk *d);
     void *arg;
     /* Holds the mount points. The caller frees it, also after an error; NULL without a device. */
     struct disk_list *list;

@@ -6,6 +6,7 @@
 #include "fs/admin/host/program.h"
 #include "fs/admin/people/request.h"
 #include "fs/admin/standalone/settings.h"
+#include "fs/admin/support/command.h"
 #include "fs/mount/point/mount_unit.h"
 #include "fs/web/process/web_helper.h"
 #include <ifaddrs.h>
@@ -50,14 +51,29 @@ static bool may_format(const char *mountpoint)
     return geteuid() == 0 && mount_unit_has_mount(mountpoint);
 }
 
-static int find_directory(const char *mountpoint, const struct helper_disk *disk,
+static const struct vs_json *find_node(const struct vs_json *status, const char *id)
+{
+    const struct vs_json *node = vs_json_first(vs_json_get(status, "nodes"));
+
+    while (node != NULL && strcmp(cli_text(node, "id"), id) != 0)
+        node = vs_json_next(node);
+    return node;
+}
+
+static int find_directory(const char *mountpoint, const struct helper_request *request,
                           enum disk_role role, char ret[PATH_MAX], char *why)
 {
+    const struct helper_disk *disk = &request->disk;
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+
     if (disk->sequence == 0)
         return disk_offer_find_mounted(disk->mount_id, ret, why);
     if (!may_format(mountpoint))
         return vs_explain(-EPERM, why, "only the library of vstackfs.service can format a disk");
-    return disk_offer_prepare(disk->sequence, disk->serial, role, ret, why);
+    if (request->verb == HELPER_NODE_REPLACE)
+        status = cli_read_status(mountpoint);
+    return disk_offer_prepare(disk->sequence, disk->serial, role, find_node(status, request->name),
+                              ret, why);
 }
 
 /* The step that has failed may say that it has changed nothing. Returns `err`. */
@@ -103,7 +119,7 @@ static int change_node(const char *mountpoint, const char *subcommand,
     }
     if (request->verb != HELPER_NODE_ADD && request->verb != HELPER_NODE_REPLACE)
         return run_for_message(argv, result, why);
-    if (find_directory(mountpoint, &request->disk, DISK_FOR_LIBRARY, directory, why) < 0)
+    if (find_directory(mountpoint, request, DISK_FOR_LIBRARY, directory, why) < 0)
         return -EINVAL;
     *operand = directory;
     return report_prepared_disk(run_for_message(argv, result, why), &request->disk, directory, why);
@@ -132,7 +148,7 @@ static int change_settings(const char *mountpoint, const struct helper_request *
         return vs_explain(-EPERM, why, "this library has no such settings; run vstackfs setup");
     switch (request->verb) {
     case HELPER_MIRROR_DISK:
-        if (find_directory(mountpoint, &request->disk, DISK_FOR_MIRROR, directory, why) < 0)
+        if (find_directory(mountpoint, request, DISK_FOR_MIRROR, directory, why) < 0)
             return -EINVAL;
         return report_prepared_disk(settings_set_mirror(directory, why), &request->disk, directory,
                                     why);

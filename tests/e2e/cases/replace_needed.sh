@@ -14,6 +14,7 @@ vs_mount
 new_disk new
 before=$(changes_of new)
 vs_refused 'may be lost without n1: video' node replace n1 "$DISKS/new" --yes --mount "$MNT"
+vs_refused 'n4 is up and holds data' node replace n4 "$DISKS/new" --yes --mount "$MNT"
 equal "sectors written and discarded" "$(changes_of new)" "$before"
 new_disk used
 mkfs.ext4 -q "$DISKS/used"

@@ -22,7 +22,8 @@ nas sh -ec 'systemctl stop vstackfs; rm -r /mnt/disk3/*; touch /mnt/disk3/dead; 
 read -r init < <(find "$CGROUPS/nas" -path '*/init.scope/cgroup.procs' -exec cat {} + | sort -n)
 nsenter --target "$init" --net python3 "$ROOT/tests/e2e/web_settings.py" https://127.0.0.1:8080/
 
-equal "the library" "$(nas_status '"\(.state) \(.tolerates.disks) \(.nodes[2].path)"')" 'ok 2 /mnt/disk6'
+is_healthy() { [ "$(nas_status '"\(.state) \(.tolerates.disks) \(.nodes[2].path)"')" = 'ok 2 /mnt/disk6' ]; }
+await "$PATIENCE_S" is_healthy
 nas findmnt --fstab /mnt/disk6
 nas cmp /case/video /mnt/mirror/video
 nas vstackfs folder --json /mnt/videos/Movies | finds '"mirror".*"no"'

@@ -1,0 +1,16 @@
+/* replacement: finds out before a disk is formatted whether it can take the place of a node.
+ *
+ * The replacement itself checks again, with the real file system. Pure. Threads: any. */
+#ifndef VS_FS_ADMIN_DISKS_REPLACEMENT_H
+#define VS_FS_ADMIN_DISKS_REPLACEMENT_H
+
+#include "common/base/err.h"
+#include "common/base/json.h"
+
+#define REPLACEMENT_RESERVE_PERCENT 5 /* the default of --reserve */
+
+/* `node` is an element of "nodes" in the status. -EBUSY: it works, and has data; -ENOSPC: the disk
+ * is too small. `why` is a sentence. */
+int replacement_check(const struct vs_json *node, uint64_t disk_bytes, char why[VS_WHY_BYTES]);
+
+#endif
