@@ -14,10 +14,7 @@ MAKEFLAGS += -j$(shell nproc)
 endif
 
 # With ccache, if it is installed: a new checkout compiles only what no other has compiled.
-# With the ThreadSanitizer of clang, if it is installed: that of gcc 12 is slower. Warnings are left to gcc.
-CLANG_TSAN := $(and $(filter tsan,$(VARIANT)),$(shell command -v clang-14),$(wildcard /usr/lib/llvm-14/lib/clang/*/lib/linux/libclang_rt.tsan-*.a))
-CC_tsan     := $(if $(CLANG_TSAN),clang-14 -D__SANITIZE_THREAD__ -w)
-CC_coverage := clang-14 -w
+CC_coverage := clang-22 -w
 ifeq ($(origin CC),default)
 CC := $(if $(shell command -v ccache),ccache )$(or $(CC_$(VARIANT)),gcc)
 endif
@@ -50,7 +47,12 @@ PKG_CONFIG ?= pkg-config
 PKG_CFLAGS = $(eval PKG_CFLAGS := $$(shell $(PKG_CONFIG) --cflags $(PACKAGES)))$(PKG_CFLAGS)
 PKG_LIBS   = $(eval PKG_LIBS := $$(shell $(PKG_CONFIG) --libs $(PACKAGES)))$(PKG_LIBS)
 
-ALL_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS)
+LANGUAGE := -std=gnu23 -D_GNU_SOURCE -I.
+# Since GCC 15, `{ 0 }` and designated initializers need not clear the rest of a union, or padding. Requests and keys are
+# compared, hashed and sent as bytes. clang clears both, and does not know the option.
+ZEROING  := $(if $(findstring clang,$(CC)),,-fzero-init-padding-bits=all)
+
+ALL_CFLAGS  = $(LANGUAGE) $(ZEROING) -g -pthread $(WARNINGS) $(FLAGS_$(VARIANT)) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 ALL_LDFLAGS = -pthread $(FLAGS_$(VARIANT)) -Wl,--as-needed $(LDFLAGS)
 ALL_LIBS    = $(filter-out -lssl,$(PKG_LIBS)) -lgnutls -lutf8proc -luchardet -lmount -lexpat -lm
 
@@ -107,6 +109,7 @@ all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|d
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
 	@mkdir -p $(@D)
+	@packaging/compiler.sh check $(CC)
 	@$(PKG_CONFIG) --exists $(PACKAGES) libutf8proc uchardet mount expat || { echo "Libraries are missing. Install them with: make deps" >&2; exit 1; }
 	@packaging/libraries.sh $(PKG_CONFIG)
 	@echo '$(CC) $(ALL_CFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALL_CFLAGS)' >$@
@@ -228,15 +231,15 @@ endef
 $(foreach b,$(BENCHES) bench/scale_library.c,$(eval $(call bench_rule,$b)))
 
 # libFuzzer comes with clang: everything once more, with its eyes in it.
-FUZZ_CC     ?= clang-14
+FUZZ_CC     ?= clang-22
 FUZZ_BUILD  := $(BUILD)/fuzz
-FUZZ_CFLAGS  = -std=gnu11 -D_GNU_SOURCE -I. -g -O1 -pthread -fno-omit-frame-pointer -fno-sanitize-recover=all $(PKG_CFLAGS)
+FUZZ_CFLAGS  = $(LANGUAGE) -g -O1 -pthread -fno-omit-frame-pointer -fno-sanitize-recover=all $(PKG_CFLAGS)
 FUZZ_SRCS   := $(foreach r,$(ROOMS),$($r_SRCS)) $(SUPPORT_SRCS)
 FUZZ_BINS   := $(patsubst tests/fuzz/%.c,$(FUZZ_BUILD)/%,$(call chosen,$(FUZZ_TARGETS)))
 # Seconds for each target.
 FUZZ_S ?= 60
 
-# The check of pointer overflow in clang 14 also rejects NULL + 0, the end of an empty array, which C2y defines.
+# The check of pointer overflow also rejects NULL + 0, the end of an empty array, which C2y defines.
 $(FUZZ_BUILD)/obj/%.o: %.c $(BUILD)/flags Makefile
 	@mkdir -p $(@D)
 	@echo "  CLANG $<"
@@ -334,7 +337,7 @@ release-check: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(BUILD)/bench/scale_library #
 
 test-long: release-check ## another name for release-check
 
-fuzz: $(FUZZ_BINS) ## libFuzzer on every parser, FUZZ_S=60 seconds each (T=fuzz_codec: only that one); needs clang-14
+fuzz: $(FUZZ_BINS) ## libFuzzer on every parser, FUZZ_S=60 seconds each (T=fuzz_codec: only that one); needs `tests/tools/deps.sh coverage`
 	@failed=; for t in $^; do name=$$(basename $$t); mkdir -p $(FUZZ_BUILD)/corpus/$$name; echo "== $$name"; \
 	    ASAN_OPTIONS=quarantine_size_mb=8 $$t -max_total_time=$(FUZZ_S) -rss_limit_mb=3000 -timeout=30 -print_final_stats=1 -artifact_prefix=$(FUZZ_BUILD)/$$name- \
 	        $(FUZZ_BUILD)/corpus/$$name $$(ls -d tests/fuzz/corpus/$$name 2>/dev/null) || failed="$$failed $$name"; \
@@ -361,8 +364,8 @@ define tidy_rule
 $(BUILD)/tidy/$1.clean: $(call objects,$2) .clang-tidy tests/.clang-tidy
 	@mkdir -p $$(@D)
 	@echo "  TIDY  $1"
-	@tests/lint/clean.py clang-tidy $(BUILD)/obj $$(if $$(filter %.clang-tidy,$$?),$2,$$(patsubst $(BUILD)/obj/%.o,%.c,$$(filter %.o,$$?))) \
-	    -- -std=gnu11 -D_GNU_SOURCE -I. $$(PKG_CFLAGS) >$$(@:.clean=.txt) && touch $$@ || [ -s $$(@:.clean=.txt) ]
+	@tests/lint/clean.py clang-tidy-22 $(BUILD)/obj $$(if $$(filter %.clang-tidy,$$?),$2,$$(patsubst $(BUILD)/obj/%.o,%.c,$$(filter %.o,$$?))) \
+	    -- $(LANGUAGE) $$(PKG_CFLAGS) >$$(@:.clean=.txt) && touch $$@ || [ -s $$(@:.clean=.txt) ]
 endef
 $(foreach d,$(TIDY_DIRS),$(eval $(call tidy_rule,$d,$(filter-out tests/support/all.c tests/fuzz/replay.c,$(sort $(wildcard $d/*.c))))))
 

@@ -54,7 +54,7 @@ static enum MHD_Result bare_answer(void *arg, struct MHD_Connection *c, const ch
     return queued;
 }
 
-_Noreturn static void bare_serve(const struct bare_files *f, int port_fd)
+[[noreturn]] static void bare_serve(const struct bare_files *f, int port_fd)
 {
     struct sockaddr_in a = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
     const union MHD_DaemonInfo *info;

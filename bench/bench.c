@@ -19,7 +19,7 @@ void bench_line(const char *name, double value, const char *unit)
     fflush(stdout);
 }
 
-_Noreturn void bench_die(const char *fmt, ...)
+[[noreturn]] void bench_die(const char *fmt, ...)
 {
     va_list ap;
 

@@ -9,7 +9,7 @@
 
 void bench_line(const char *name, double value, const char *unit);
 /* A sentence on stderr, and exit code 1. */
-_Noreturn void bench_die(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void bench_die(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 int64_t bench_now_ns(void);
 void bench_sleep_until(int64_t due_ns); /* at once when that is over */

@@ -6,7 +6,6 @@
 #ifndef VS_BENCH_MOUNT_SHAPE_H
 #define VS_BENCH_MOUNT_SHAPE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MOUNT_SHAPE_MOUNTS_MAX 2

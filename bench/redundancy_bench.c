@@ -9,7 +9,6 @@
 #include "common/base/rand.h"
 #include "meta/model/redundancy.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

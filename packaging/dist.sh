@@ -2,7 +2,7 @@
 # dist.sh TAG KEY DIRECTORY: write the files of a release into DIRECTORY, which must not exist. HACKING.md lists them.
 #
 # TAG is a git tag "vVERSION". Only its sources are compiled, each time in a new Debian root, so neither the working tree nor
-# this machine's libraries affect the result. KEY names the secret key in GnuPG's keyring that signs the release.
+# this machine's libraries affect the result; only its GCC does. KEY names the secret key in GnuPG's keyring that signs the release.
 # It needs root, mmdebstrap, buildah and apt-utils. DIRECTORY appears only when it is complete.
 set -euo pipefail
 umask 022
@@ -37,8 +37,9 @@ build_package() {
     local name=vstack-$version
     local build="cd /tmp/$name && tests/tools/deps.sh build && VSTACK_DEB_SUFFIX=+deb$1 packaging/deb.sh /tmp/package"
     bootstrap "${suites[$1]}" /dev/null --include=dpkg-dev,man-db --dpkgopt=force-unsafe-io \
+        --customize-hook="'$here/compiler.sh' lend \"\$1\"" \
         --customize-hook="tar-in $work/source.tar /tmp" \
-        --customize-hook="chroot \"\$1\" env -i PATH=/usr/sbin:/usr/bin SOURCE_DATE_EPOCH=$SOURCE_DATE_EPOCH \
+        --customize-hook="chroot \"\$1\" env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin SOURCE_DATE_EPOCH=$SOURCE_DATE_EPOCH \
             DEBFULLNAME=\"\${DEBFULLNAME:-}\" DEBEMAIL=\"\${DEBEMAIL:-}\" sh -ec '$build'" \
         --customize-hook="sync-out /tmp/package $files"
 }

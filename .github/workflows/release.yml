@@ -12,7 +12,13 @@ jobs:
       image: debian:13
       options: --privileged # for the mounts in the Debian roots
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gpg gpg-agent make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gpg gpg-agent make curl bzip2
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          generate-run-shell: true
+          environment-name: gcc
+          create-args: gcc=16
+          condarc: "channels: [conda-forge]"
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -20,7 +26,8 @@ jobs:
         env:
           SECRET_KEY: ${{ secrets.SIGNING_SECRET_KEY }}
         run: printenv SECRET_KEY | gpg --batch --import
-      - env:
+      - shell: micromamba-shell {0}
+        env:
           SIGNING_KEY: ${{ vars.SIGNING_KEY }}
         run: |
           git config --global --add safe.directory "$PWD"

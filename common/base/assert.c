@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-_Noreturn void vs_assert_fail(const char *expr, const char *file, int line, const char *func)
+[[noreturn]] void vs_assert_fail(const char *expr, const char *file, int line, const char *func)
 {
     vs_error("%s:%d %s: assertion \"%s\" failed -> abort", file, line, func, expr);
     abort();

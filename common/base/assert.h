@@ -4,7 +4,7 @@
 #ifndef VS_COMMON_BASE_ASSERT_H
 #define VS_COMMON_BASE_ASSERT_H
 
-_Noreturn void vs_assert_fail(const char *expr, const char *file, int line, const char *func);
+[[noreturn]] void vs_assert_fail(const char *expr, const char *file, int line, const char *func);
 
 #define VS_ASSERT(expr)                                                                            \
     do {                                                                                           \

@@ -40,7 +40,7 @@ static inline void vs_cleanup_unlock(pthread_mutex_t **m)
 /* Take ownership out of a VS_AUTO_FREE variable: `return vs_take(&p);` */
 #define vs_take(p)                                                                                 \
     ({                                                                                             \
-        __typeof__(*(p)) vs_taken_ = *(p);                                                         \
+        typeof(*(p)) vs_taken_ = *(p);                                                             \
         *(p) = NULL;                                                                               \
         vs_taken_;                                                                                 \
     })

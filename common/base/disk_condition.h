@@ -5,8 +5,6 @@
 #ifndef VS_COMMON_BASE_DISK_CONDITION_H
 #define VS_COMMON_BASE_DISK_CONDITION_H
 
-#include <stdbool.h>
-
 #define DISK_NAME_BYTES    32
 #define DISK_LABEL_BYTES   48
 #define DISK_WARNING_BYTES 160

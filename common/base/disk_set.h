@@ -2,7 +2,6 @@
 #ifndef VS_COMMON_BASE_DISK_SET_H
 #define VS_COMMON_BASE_DISK_SET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

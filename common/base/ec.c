@@ -10,7 +10,6 @@
 #include "common/base/err.h"
 
 #include <isa-l/erasure_code.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

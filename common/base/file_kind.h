@@ -13,7 +13,6 @@
 #ifndef VS_COMMON_BASE_FILE_KIND_H
 #define VS_COMMON_BASE_FILE_KIND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum file_kind {

@@ -6,7 +6,6 @@
 #define VS_COMMON_BASE_FORM_H
 
 #include "common/base/ec.h"
-#include <stdbool.h>
 
 /* What keeps the bytes of a store. A bucket of an object store has no end, keeps copies itself, and
  * is paid by the request. */

@@ -8,7 +8,6 @@
 #ifndef VS_COMMON_BASE_ID_H
 #define VS_COMMON_BASE_ID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define VS_ID_BYTES      16

@@ -8,7 +8,6 @@
 
 #include "common/base/err.h"
 #include "common/base/id.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #include "common/base/hex.h"
 #include "common/base/utf8.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

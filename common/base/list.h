@@ -4,7 +4,6 @@
 #ifndef VS_COMMON_BASE_LIST_H
 #define VS_COMMON_BASE_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct vs_list {
@@ -73,7 +72,7 @@ static inline void vs_list_splice_tail(struct vs_list *to, struct vs_list *from)
  * and freed inside the loop; after the loop `e` is undefined. */
 #define vs_list_each(e, head, member)                                                              \
     for (struct vs_list *vs_at_ = (head)->next, *vs_next_ = vs_at_->next;                          \
-         vs_at_ != (head) && ((e) = vs_container_of(vs_at_, __typeof__(*(e)), member), true);      \
+         vs_at_ != (head) && ((e) = vs_container_of(vs_at_, typeof(*(e)), member), true);          \
          vs_at_ = vs_next_, vs_next_ = vs_at_->next)
 
 #endif

@@ -8,7 +8,6 @@
 #ifndef VS_COMMON_BASE_LOG_H
 #define VS_COMMON_BASE_LOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum vs_log_level { VS_LOG_ERROR, VS_LOG_WARN, VS_LOG_INFO, VS_LOG_DEBUG };

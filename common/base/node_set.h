@@ -7,7 +7,6 @@
 #define VS_COMMON_BASE_NODE_SET_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NODES_MAX      1024 /* storage nodes of a library, including removed ones */

@@ -14,7 +14,7 @@
 #include <openssl/sha.h>
 #include <stdlib.h>
 
-_Static_assert(VS_SHA256_BYTES == SHA256_DIGEST_LENGTH, "digest size");
+static_assert(VS_SHA256_BYTES == SHA256_DIGEST_LENGTH, "digest size");
 
 struct vs_sha {
     SHA256_CTX ctx;

@@ -2,7 +2,6 @@
 #include "common/base/shell_word.h"
 #include "common/base/assert.h"
 #include "common/base/utf8.h"
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -9,7 +9,6 @@
 #define VS_COMMON_CLUSTER_MEMBER_SET_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MEMBER_SET_MAX       5

@@ -7,7 +7,6 @@
 #include "common/base/rand.h"
 #include <arpa/inet.h>
 #include <errno.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #define DRAWS_MAX 64

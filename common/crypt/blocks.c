@@ -13,8 +13,8 @@
 #define TAG_BYTES   16
 #define ABOUT_BYTES 16 /* the length and the place of a block, which are not stored again */
 
-_Static_assert(MAGIC_BYTES + NONCE_BYTES + TAG_BYTES == CRYPT_EXTRA_BYTES, "all parts");
-_Static_assert(CRYPT_KEY_BYTES == SECRET_BYTES, "the key of a chunk is a signature");
+static_assert(MAGIC_BYTES + NONCE_BYTES + TAG_BYTES == CRYPT_EXTRA_BYTES, "all parts");
+static_assert(CRYPT_KEY_BYTES == SECRET_BYTES, "the key of a chunk is a signature");
 
 static const char magic[MAGIC_BYTES] = { 'V', 'S', 'E', '1' };
 

@@ -13,7 +13,6 @@
 #define VS_COMMON_CRYPT_BLOCKS_H
 
 #include "common/base/id.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

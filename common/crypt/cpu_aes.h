@@ -3,8 +3,6 @@
 #ifndef VS_COMMON_CRYPT_CPU_AES_H
 #define VS_COMMON_CRYPT_CPU_AES_H
 
-#include <stdbool.h>
-
 /* It is OpenSSL's finding, so OPENSSL_ia32cap and OPENSSL_armcap of the environment apply. */
 bool cpu_has_aes(void);
 /* Read OPENSSL_INFO_CPU_SETTINGS, which may be NULL. An unknown processor is taken to have them. */

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #define SPELLINGS_PER_FORM 4 /* with and without a carriage return and a byte order mark */
-_Static_assert(KEY_SPELLINGS == SPELLINGS_PER_FORM * NORMAL_FORM_COUNT, "one for each");
+static_assert(KEY_SPELLINGS == SPELLINGS_PER_FORM * NORMAL_FORM_COUNT, "one for each");
 
 static const char *hint_of(const char *bytes, size_t len)
 {

@@ -13,7 +13,6 @@
 
 #include "common/base/err.h"
 #include "common/crypt/keys.h"
-#include <stdbool.h>
 
 #define KEY_CREDENTIAL     "vstack.key"
 #define KEY_FILE_BYTES_MAX 65536

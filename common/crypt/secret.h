@@ -5,7 +5,6 @@
 #ifndef VS_COMMON_CRYPT_SECRET_H
 #define VS_COMMON_CRYPT_SECRET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

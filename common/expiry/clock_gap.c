@@ -1,6 +1,5 @@
 /* clock_gap: see the header. */
 #include "common/expiry/clock_gap.h"
-#include <stdbool.h>
 
 enum clock_gap_event clock_gap_observe(struct clock_gap *g, int64_t now_s)
 {

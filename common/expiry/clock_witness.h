@@ -11,7 +11,6 @@
 #ifndef VS_COMMON_EXPIRY_CLOCK_WITNESS_H
 #define VS_COMMON_EXPIRY_CLOCK_WITNESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CLOCK_WITNESS_NOTICE_S 86400

@@ -11,8 +11,6 @@
 #ifndef VS_COMMON_FOREIGN_FOREIGN_FILE_H
 #define VS_COMMON_FOREIGN_FOREIGN_FILE_H
 
-#include <stdbool.h>
-
 /* Return 1 if V-Stack wrote the regular file `fd`, which has this name; 0 if nothing shows that; or
  * a negative errno. */
 typedef int own_file_fn(const char *name, int fd);

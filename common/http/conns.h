@@ -25,7 +25,6 @@
 #include "common/http/identity.h"
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum http_phase {

@@ -2,7 +2,6 @@
 #ifndef VS_COMMON_HTTP_HOST_H
 #define VS_COMMON_HTTP_HOST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Return the number of bytes before the path in a request target: the length of "http://HOST" in an

@@ -20,7 +20,6 @@
 
 #include "common/base/err.h"
 #include "common/os/text_file.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,7 @@ int libcurl_load(void)
 #define LIBCURL_NAME(name) "curl_" #name,
     static const char *const names[] = { LIBCURL_FUNCTIONS(LIBCURL_NAME) };
 
-    _Static_assert(sizeof(names) == sizeof(curl), "a pointer for each name");
+    static_assert(sizeof(names) == sizeof(curl), "a pointer for each name");
     return vs_library_load(LIBCURL_FILE, names, (void **)&curl, sizeof(names) / sizeof(names[0]));
 }
 

@@ -7,7 +7,6 @@
 #define VS_COMMON_HTTP_LIBCURL_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 #define LIBCURL_FILE "libcurl.so.4"
 

@@ -4,7 +4,6 @@
 #define VS_COMMON_HTTP_LISTEN_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 

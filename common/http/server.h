@@ -20,7 +20,6 @@
 #include "common/http/identity.h"
 #include "common/http/method.h"
 #include "common/http/site_cert.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

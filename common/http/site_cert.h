@@ -14,7 +14,6 @@
 #define VS_COMMON_HTTP_SITE_CERT_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 
 #define SITE_CERT_CHAIN       "fullchain.pem"
 #define SITE_CERT_KEY         "privkey.pem"

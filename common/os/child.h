@@ -9,7 +9,6 @@
 #define VS_COMMON_OS_CHILD_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define VS_CHILD_FDS_MAX 3

@@ -13,7 +13,6 @@
 #define VS_COMMON_OS_CONF_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

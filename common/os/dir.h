@@ -5,7 +5,6 @@
 #define VS_COMMON_OS_DIR_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #define VS_LOST_AND_FOUND "lost+found"
 

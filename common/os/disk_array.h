@@ -8,7 +8,6 @@
 #ifndef VS_COMMON_OS_DISK_ARRAY_H
 #define VS_COMMON_OS_DISK_ARRAY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A zeroed struct is an empty array. */

@@ -16,7 +16,6 @@
 #define VS_COMMON_OS_FILE_IO_H
 
 #include "common/base/disk_set.h"
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/uio.h>
 

@@ -10,8 +10,6 @@
 #ifndef VS_COMMON_OS_LOG_FILE_H
 #define VS_COMMON_OS_LOG_FILE_H
 
-#include <stdbool.h>
-
 /* Make standard error append to the file `path` (an absolute path), which is created if missing.
  * Returns 0 or a negative errno. */
 int log_file_open(const char *path);

@@ -22,7 +22,7 @@ static struct {
     char text[LOG_QUEUE_BYTES];
 } queue;
 
-static _Thread_local bool is_writer;
+static thread_local bool is_writer;
 
 static bool queue_line(const char *line, size_t len)
 {

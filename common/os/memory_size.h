@@ -4,7 +4,6 @@
 #ifndef VS_COMMON_OS_MEMORY_SIZE_H
 #define VS_COMMON_OS_MEMORY_SIZE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Return the machine's memory in bytes, or the lowest limit of the control groups that this process

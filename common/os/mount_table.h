@@ -8,7 +8,6 @@
 #define VS_COMMON_OS_MOUNT_TABLE_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #define MOUNT_TABLE_OWN      "/proc/self/mountinfo"
 /* types of file systems */

@@ -9,8 +9,6 @@
 #ifndef VS_COMMON_OS_PINNED_DIR_H
 #define VS_COMMON_OS_PINNED_DIR_H
 
-#include <stdbool.h>
-
 struct pinned_dir {
     int fd;
     char path[32]; /* "" while no directory is pinned */

@@ -10,7 +10,6 @@
 #define VS_COMMON_OS_THREAD_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Run `run(arg)` on a new thread, which the caller joins. -EAGAIN: the system has no thread to

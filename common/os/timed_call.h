@@ -8,7 +8,6 @@
 #ifndef VS_COMMON_OS_TIMED_CALL_H
 #define VS_COMMON_OS_TIMED_CALL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Calls of one kind. A zeroed struct is an empty group. */

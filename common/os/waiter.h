@@ -6,7 +6,6 @@
 #define VS_COMMON_OS_WAITER_H
 
 #include "common/base/cleanup.h"
-#include <stdbool.h>
 
 struct waiter {
     pthread_mutex_t lock;

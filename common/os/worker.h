@@ -17,7 +17,6 @@
 #include "common/base/list.h"
 #include "common/os/exec.h"
 #include <pthread.h>
-#include <stdbool.h>
 
 #define VS_WORKER_NEVER   INT64_MAX /* as a pause: until vs_worker_wake() */
 #define VS_WORKER_SOON_NS 250000000

@@ -8,8 +8,6 @@
 #ifndef VS_COMMON_PAGE_SITE_H
 #define VS_COMMON_PAGE_SITE_H
 
-#include <stdbool.h>
-
 #define SITE_RESOLVER_CONF "/etc/resolv.conf"
 
 /* Say whether the header Host (HOST or HOST:PORT) names this server: by an address, as localhost,

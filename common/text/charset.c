@@ -2,7 +2,6 @@
 #include "common/text/charset.h"
 #include <errno.h>
 #include <iconv.h>
-#include <stdbool.h>
 #include <string.h>
 #include <uchardet/uchardet.h>
 

@@ -11,7 +11,6 @@
 #define VS_COMMON_TEXT_EDITED_FILE_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 #include <stddef.h>
 
 #define EDITED_FILE_BLANKS " \t"

@@ -2,8 +2,6 @@
 #ifndef VS_COMMON_TEXT_NAME_ORDER_H
 #define VS_COMMON_TEXT_NAME_ORDER_H
 
-#include <stdbool.h>
-
 /* Compare as qsort() wants it: letters without their case, numbers by their value, so that "part 9"
  * comes before "Part 10". */
 int name_order(const char *a, const char *b);

@@ -9,7 +9,6 @@
 #ifndef VS_FS_DAEMON_CRASH_POLICY_H
 #define VS_FS_DAEMON_CRASH_POLICY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CRASH_QUICK_MAX 10

@@ -9,7 +9,6 @@
 #ifndef VS_FS_DAEMON_GUARD_H
 #define VS_FS_DAEMON_GUARD_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define GUARD_CHILD_WORD "--guard"

@@ -2,7 +2,6 @@
 #include "fs/daemon/path_memo.h"
 #include "fs/daemon/link.h"
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 static struct {

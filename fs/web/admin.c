@@ -239,7 +239,7 @@ static void restore_answer(struct web *w, struct http_req *q)
     struct trash_request request = { .verb = TRASH_RESTORE,
                                      .is_dry_run = web_get_flag(q, "dry_run") };
 
-    _Static_assert(sizeof(request.path) == WEB_PATH_BYTES, "a checked path fits");
+    static_assert(sizeof(request.path) == WEB_PATH_BYTES, "a checked path fits");
     if (!web_get_path(q, request.path) || !get_entry_range(q, &request))
         return;
     if (request.path[0] == '\0')

@@ -27,7 +27,7 @@
 
 const struct caller caller_server = { .kind = CALLER_SERVER };
 
-static _Thread_local struct {
+static thread_local struct {
     struct caller caller;
     bool is_checked, is_refused;
     struct acl_user user;

@@ -11,7 +11,6 @@
 
 #include <limits.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CATALOG_NAMES_MAX 1000000

@@ -9,7 +9,6 @@
 #define VS_FS_WEB_FRAME_CACHE_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <sys/stat.h>
 
 #define FRAME_CACHE_BYTES (96u << 20) /* about 3,000 photos */

@@ -16,7 +16,6 @@
 #include "common/os/worker.h"
 #include "fs/web/caller.h"
 #include "fs/web/web_path.h"
-#include <stdbool.h>
 
 #define HANDLES_MAX        256
 #define HANDLES_IDLE_S     150 /* Pages in the background may ask once a minute only. */

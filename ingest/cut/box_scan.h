@@ -6,7 +6,6 @@
 #ifndef VS_INGEST_CUT_BOX_SCAN_H
 #define VS_INGEST_CUT_BOX_SCAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef VS_INGEST_CUT_BOX_SCAN_PLAYLIST_H
 #define VS_INGEST_CUT_BOX_SCAN_PLAYLIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* number of bytes that are read of a playlist, enough for some 10,000 parts */

@@ -3,7 +3,6 @@
  * the file is incomplete. */
 #include "ingest/cut/box_scan_whole.h"
 #include "ingest/cut/box_scan.h"
-#include <stdbool.h>
 #include <string.h>
 
 /* size limit of a file; a larger size in a container is invalid */

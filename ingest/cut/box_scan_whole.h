@@ -9,7 +9,6 @@
 #ifndef VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 #define VS_INGEST_CUT_BOX_SCAN_WHOLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,6 +1,5 @@
 /* mp4_codec: names a track's codec as browsers want it. */
 #include "ingest/cut/mp4_codec.h"
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
  * 5.1. */
 #include "ingest/cut/picture_type.h"
 #include <errno.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

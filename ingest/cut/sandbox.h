@@ -10,7 +10,6 @@
 #ifndef VS_INGEST_CUT_SANDBOX_H
 #define VS_INGEST_CUT_SANDBOX_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)

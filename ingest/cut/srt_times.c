@@ -1,6 +1,5 @@
 /* srt_times: see the header. Pure. */
 #include "ingest/cut/srt_times.h"
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* webvtt: translates ASS markup, and escapes text. */
 #include "ingest/cut/webvtt.h"
 #include "common/base/utf8.h"
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -16,10 +16,10 @@
 #include "ingest/put/decide.h"
 #include "ingest/put/upload.h"
 
-_Static_assert(UP_STORES_MAX >= STORE_SET_MAX, "each store can be a candidate");
-_Static_assert(UP_SILENT_MS == UPLOAD_PUT_TIMEOUT_MS, "one time-out");
+static_assert(UP_STORES_MAX >= STORE_SET_MAX, "each store can be a candidate");
+static_assert(UP_SILENT_MS == UPLOAD_PUT_TIMEOUT_MS, "one time-out");
 
-_Static_assert(POOL_BUF_SLACK_BYTES >= VS_EC_K_MAX, "padding fits");
+static_assert(POOL_BUF_SLACK_BYTES >= VS_EC_K_MAX, "padding fits");
 
 #define UPLOAD_SMALL_BYTES     65536u /* the first buffer of an upload: most files are small */
 #define UPLOAD_SLOTS_MAX       24     /* chunks that are coded or put at the same time */

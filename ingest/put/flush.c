@@ -41,7 +41,7 @@ static bool is_inline(const struct upload *u)
            u->end - u->window_from <= u->inline_bytes_max;
 }
 
-_Static_assert(UPLOAD_SMALL_BYTES >= NS_INLINE_BYTES_MAX, "a small file is in one piece");
+static_assert(UPLOAD_SMALL_BYTES >= NS_INLINE_BYTES_MAX, "a small file is in one piece");
 
 static void inline_job(struct vs_job *job)
 {

@@ -13,7 +13,6 @@
 
 #include "common/base/id.h"
 #include <pthread.h>
-#include <stdbool.h>
 
 #define ACCEPTOR_CHANGES_MAX 1000000 /* limit of the list; each change has 24 bytes */
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* If this fails, the struct has a new field, which must be encoded below. */
-_Static_assert(sizeof(struct paxos_accepted) == 120, "paxos_accepted");
+static_assert(sizeof(struct paxos_accepted) == 120, "paxos_accepted");
 
 #define COUNT_AT  6
 #define LENGTH_AT 8

@@ -10,8 +10,8 @@
 #include <string.h>
 
 /* If this fails, the struct has a new field, which must be encoded below. */
-_Static_assert(sizeof(struct paxos_ask) == 168, "paxos_ask");
-_Static_assert(sizeof(struct paxos_answer) == 200, "paxos_answer");
+static_assert(sizeof(struct paxos_ask) == 168, "paxos_ask");
+static_assert(sizeof(struct paxos_answer) == 200, "paxos_answer");
 
 enum ask_bits {
     ASK_CREATE = 1,

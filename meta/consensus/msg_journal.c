@@ -11,8 +11,8 @@
 #include "meta/model/types.h"
 
 /* If this fails, the struct has a new field, which must be encoded below. */
-_Static_assert(sizeof(struct journal_msg) == 112, "journal_msg");
-_Static_assert(sizeof(struct journal_item) == 32, "journal_item");
+static_assert(sizeof(struct journal_msg) == 112, "journal_msg");
+static_assert(sizeof(struct journal_item) == 32, "journal_item");
 
 /* These bits tell which numbers follow. Numbers that are 0 are left out. */
 #define HAS_PROMISED (1u << 0)

@@ -9,8 +9,8 @@
 #include <string.h>
 
 /* If this fails, the struct has a new field, which must be encoded below. */
-_Static_assert(sizeof(struct membership_msg) == 72, "membership_msg");
-_Static_assert(sizeof(struct paxos_reg) == 152, "paxos_reg");
+static_assert(sizeof(struct membership_msg) == 72, "membership_msg");
+static_assert(sizeof(struct paxos_reg) == 152, "paxos_reg");
 
 enum move_bits {
     MOVE_RECORDS = 1,

@@ -11,7 +11,6 @@
 #define VS_META_CONSENSUS_PAXOS_H
 
 #include "common/base/id.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

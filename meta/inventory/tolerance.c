@@ -9,8 +9,8 @@
 
 #define LOSSES_WANTED 2u /* of disks, if the scheme of a chunk allows it */
 
-_Static_assert(TOLERANCE_NAME_BYTES == sizeof(((struct store_set_entry *)0)->name), "names fit");
-_Static_assert(VS_EC_N_MAX <= 64, "fragments are bits of a uint64_t");
+static_assert(TOLERANCE_NAME_BYTES == sizeof(((struct store_set_entry *)0)->name), "names fit");
+static_assert(VS_EC_N_MAX <= 64, "fragments are bits of a uint64_t");
 
 /* Disks or machines, and the number of fragments of one chunk on each. */
 struct units {

@@ -20,7 +20,6 @@
 #include "common/base/buf.h"
 #include "common/base/id.h"
 #include "common/base/sha.h"
-#include <stdbool.h>
 
 #define DUMP_FORMAT          1
 #define DUMP_KEY_BYTES_MAX   1024

@@ -12,7 +12,6 @@
 #define VS_META_KV_KV_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

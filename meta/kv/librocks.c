@@ -16,7 +16,7 @@ static void load(void)
 #define LIBROCKS_NAME(name) "rocksdb_" #name,
     static const char *const names[] = { LIBROCKS_FUNCTIONS(LIBROCKS_NAME) };
 
-    _Static_assert(sizeof(names) == sizeof(rocks), "a pointer for each name");
+    static_assert(sizeof(names) == sizeof(rocks), "a pointer for each name");
     loaded =
         vs_library_load(librocks_file, names, (void **)&rocks, sizeof(names) / sizeof(names[0]));
 }

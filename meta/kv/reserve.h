@@ -9,8 +9,6 @@
 #ifndef VS_META_KV_RESERVE_H
 #define VS_META_KV_RESERVE_H
 
-#include <stdbool.h>
-
 #define KV_RESERVE_FILE_BYTES (4u << 20) /* about one memtable, or one write-ahead log */
 #define KV_RESERVE_FILES_MAX  8u
 #define KV_RESERVE_DISK_PARTS 16u /* The reserve takes at most 1/16 of a small file system. */

@@ -11,7 +11,6 @@
 #ifndef VS_META_KV_WAL_CHECK_H
 #define VS_META_KV_WAL_CHECK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #ifndef VS_META_MODEL_ATTR_H
 #define VS_META_MODEL_ATTR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,8 +7,8 @@
 #define SUMS_FORMAT   1
 #define SET_BYTES_MIN 28
 
-_Static_assert(sizeof(struct chunk_set_key) == 4 + 2 * VS_EC_N_MAX, "a key has no padding");
-_Static_assert(NODES_MAX <= UINT16_MAX, "node numbers have 16 bits");
+static_assert(sizeof(struct chunk_set_key) == 4 + 2 * VS_EC_N_MAX, "a key has no padding");
+static_assert(NODES_MAX <= UINT16_MAX, "node numbers have 16 bits");
 
 struct chunk_set chunk_set_of(const struct place_value *v)
 {

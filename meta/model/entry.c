@@ -281,7 +281,7 @@ static uint8_t entry_format(const struct ns_entry *e)
     return entry_says_more(e) ? ENTRY_FORMAT_2 : ENTRY_FORMAT;
 }
 
-_Static_assert(CLUSTER_FORMAT <= 16, "an encoded entry has four bits for its cluster format");
+static_assert(CLUSTER_FORMAT <= 16, "an encoded entry has four bits for its cluster format");
 
 int ns_entry_encode(const struct ns_entry *e, struct vs_buf *ret)
 {

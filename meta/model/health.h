@@ -23,7 +23,6 @@
 #include "common/base/id.h"
 #include "meta/model/node.h"
 #include "node/store/store_health.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A removed node keeps its place, as it keeps its number. */

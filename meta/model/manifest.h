@@ -16,7 +16,6 @@
 #include "common/base/ec.h"
 #include "common/base/id.h"
 #include "common/base/sha.h"
-#include <stdbool.h>
 
 #define MF_SEGMENT_CHUNKS  256
 #define MF_SEGMENTS_MAX    65536 /* 256 * 65536 chunks, which is 64 TiB with chunks of 4 MiB */

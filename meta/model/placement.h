@@ -21,7 +21,6 @@
 #include "common/base/form.h"
 #include "common/base/id.h"
 #include "common/base/node_set.h"
-#include <stdbool.h>
 
 #define PLACEMENT_NODES_MAX NODES_MAX
 

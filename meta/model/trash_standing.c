@@ -5,9 +5,9 @@
 
 #include <sys/stat.h>
 
-_Static_assert((int)TRASH_HOLD_SHORTER == (int)RETENTION_HOLD_SHORTER &&
-                   (int)TRASH_HOLD_MASS == (int)RETENTION_HOLD_MASS_CHANGE,
-               "both enumerate the holds alike");
+static_assert((int)TRASH_HOLD_SHORTER == (int)RETENTION_HOLD_SHORTER &&
+                  (int)TRASH_HOLD_MASS == (int)RETENTION_HOLD_MASS_CHANGE,
+              "both enumerate the holds alike");
 
 /* ---- encoding ---- */
 

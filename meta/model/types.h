@@ -12,7 +12,6 @@
 #include "common/base/sha.h"
 #include "meta/model/attr.h"
 #include "meta/model/ns_entry.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

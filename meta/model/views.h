@@ -13,7 +13,6 @@
 
 #include "common/base/codec.h"
 #include "common/base/id.h"
-#include <stdbool.h>
 
 #define VIEWS_HALF_LIFE_S (INT64_C(30) * 24 * 3600)
 #define VIEWS_HEAT_ONE    UINT64_C(65536) /* heat that one view adds */

@@ -13,7 +13,6 @@
 #define VS_META_NAMES_FILE_LOCK_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef VS_META_NAMES_SMALL_FILES_H
 #define VS_META_NAMES_SMALL_FILES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Clients read the decision as this attribute, a u8. */

@@ -12,7 +12,6 @@
 #define VS_META_REPAIR_HEAL_PACE_H
 
 #include "common/base/clock.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HEAL_PACE_FACTOR    4       /* pause, in times of the duration, while users are busy */

@@ -12,7 +12,6 @@
 #ifndef VS_META_REPLICA_HISTORY_ID_H
 #define VS_META_REPLICA_HISTORY_ID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HISTORY_ID_DIRECTORIES_MAX 5

@@ -184,7 +184,7 @@ static void replica_submit(struct meta_client *c, struct meta_req *r)
             replica_list(m, r);
             return;
         }
-        /* fall through */
+        [[fallthrough]];
     default:
         replica_ask(m, r);
         return;

@@ -19,7 +19,6 @@
 #include "meta/client/maintenance.h"
 #include "meta/report/ending.h"
 #include "meta/report/repair_report.h"
-#include <stdbool.h>
 
 #define METAS_ASK_MS       1500 /* time for one answer */
 #define METAS_SETTLE_MS    1000

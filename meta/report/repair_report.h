@@ -6,7 +6,6 @@
 #define VS_META_REPORT_REPAIR_REPORT_H
 
 #include "meta/report/tolerance_report.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Why the fence (meta/fence/id_fence.h) keeps the repair from writing. */

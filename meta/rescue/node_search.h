@@ -11,7 +11,6 @@
 
 #include "common/base/err.h"
 #include "common/base/id.h"
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define NODE_SEARCH_MAX 4096

@@ -218,7 +218,7 @@ int salvage_notes_read(struct salvage *s)
 
 const struct salvage_note *salvage_note_find(const struct salvage *s, const struct vs_id *id)
 {
-    _Static_assert(offsetof(struct salvage_note, id) == 0, "id_cmp() compares notes, too");
+    static_assert(offsetof(struct salvage_note, id) == 0, "id_cmp() compares notes, too");
     return s->note_count > 0 ? bsearch(id, s->notes, s->note_count, sizeof(*s->notes), id_cmp)
                              : NULL;
 }

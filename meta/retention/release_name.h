@@ -7,7 +7,6 @@
 #ifndef VS_META_RETENTION_RELEASE_NAME_H
 #define VS_META_RETENTION_RELEASE_NAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 bool retention_is_same_release(const char *a, size_t a_len, const char *b, size_t b_len);

@@ -25,7 +25,6 @@
 #ifndef VS_META_RETENTION_RETENTION_H
 #define VS_META_RETENTION_RETENTION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RETENTION_HOUR_S  INT64_C(3600)

@@ -9,7 +9,6 @@
 #ifndef VS_NODE_DAEMON_INJECT_PLAN_H
 #define VS_NODE_DAEMON_INJECT_PLAN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define INJECT_DELAY_MS_MAX 600000u

@@ -11,7 +11,6 @@
 
 #include "common/base/id.h"
 #include "common/os/mount_table.h"
-#include <stdbool.h>
 
 /* The `why` in the health of such a node begins with these words. */
 #define HIDDEN_NODE_WORDS "another mount hides its directory"

@@ -11,7 +11,6 @@
 #include "common/base/err.h"
 #include "common/base/id.h"
 #include <limits.h>
-#include <stdbool.h>
 
 #define NODE_DIR_HIDDEN    ".node"     /* the node of a disk that also has other files */
 #define NODE_DIR_NAME_FILE "node.name" /* written by vstack-node */

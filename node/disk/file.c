@@ -86,7 +86,7 @@ int sb_file_read_super(struct vs_file *f, uint64_t id, struct sb_super *ret, uns
 
     for (unsigned copy = 0; copy < 2; copy++) {
         /* aligned, because the file may be open with VS_IO_DIRECT */
-        _Alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
+        alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
         struct sb_super super;
         int r;
 
@@ -135,7 +135,7 @@ int sb_file_read_record(struct vs_file *f, uint64_t id, uint64_t salt, uint64_t 
                         struct sb_record *ret)
 {
     /* aligned, because the file may be open with VS_IO_DIRECT */
-    _Alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
+    alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
     int r;
 
     r = vs_file_pread_full(f, block, sizeof(block), offset);

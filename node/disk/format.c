@@ -30,7 +30,7 @@
 #define RECORD_TABLE   (RECORD_FIXED + FRAG_NAME_BYTES_MAX + 1)
 #define RECORD_CRCS    ((SB_BLOCK_BYTES - RECORD_TABLE) / CRC_BYTES)
 
-_Static_assert(RECORD_CRCS >= FRAG_BLOCKS_MAX, "the CRC table of the largest fragment fits");
+static_assert(RECORD_CRCS >= FRAG_BLOCKS_MAX, "the CRC table of the largest fragment fits");
 
 static const char ident_magic[4] = { 'V', 'S', 'I', 'D' };
 static const char super_magic[4] = { 'V', 'S', 'S', 'B' };

@@ -147,7 +147,7 @@ struct stored_entry {
     uint32_t sb, offset_block, payload_bytes, zero_b;
     uint64_t birth;
 };
-_Static_assert(sizeof(struct stored_entry) == SB_CKPT_ENTRY_BYTES, "no padding");
+static_assert(sizeof(struct stored_entry) == SB_CKPT_ENTRY_BYTES, "no padding");
 
 int sb_ckpt_get_entry(struct vs_rd *r, struct sb_entry *ret)
 {

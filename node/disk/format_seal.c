@@ -18,9 +18,9 @@
 #define SEAL_TRAILER_BYTES 24
 #define SEAL_BYTES_MAX     sb_seal_bytes(SB_SEAL_ENTRIES_MAX)
 
-_Static_assert(SEAL_HEAD_BYTES + SB_SEAL_ENTRIES_MAX * SB_SEAL_ENTRY_BYTES + 2 * SB_BLOCK_BYTES <
-                   FRAG_BYTES_MAX,
-               "the largest SEAL is a record like any other");
+static_assert(SEAL_HEAD_BYTES + SB_SEAL_ENTRIES_MAX * SB_SEAL_ENTRY_BYTES + 2 * SB_BLOCK_BYTES <
+                  FRAG_BYTES_MAX,
+              "the largest SEAL is a record like any other");
 
 static const char trailer_magic[4] = { 'V', 'S', 'S', 'E' };
 

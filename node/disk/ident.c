@@ -72,7 +72,7 @@ int sb_store_format(struct vs_io *io, const struct vs_id *cluster, const struct 
 static int read_copies(struct vs_file *f, struct sb_ident *ret)
 {
     /* aligned, because the file may be open with VS_IO_DIRECT */
-    _Alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
+    alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
     int good = 0;
 
     for (unsigned copy = 0; copy < 2; copy++) {

@@ -30,7 +30,7 @@ enum {
     ROW_OWNER = 0x40, /* owner, generation */
     ROW_PLACE = 0x80, /* sb, offset_block, birth */
 };
-_Static_assert((SB_BAD | SB_LIVE | SB_BUSY | SB_DEAD) == ROW_FLAGS, "the flags fit into a row");
+static_assert((SB_BAD | SB_LIVE | SB_BUSY | SB_DEAD) == ROW_FLAGS, "the flags fit into a row");
 
 #define ROW_BYTES_MAX    (5u + 7 * 10)
 /* Free bytes that a leaf keeps for each busy row: enough for any change of it and of the next. */

@@ -7,7 +7,7 @@
 
 int sb_probe_read(struct vs_io *io)
 {
-    _Alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
+    alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
     struct vs_file *f;
     int r = sb_open_direct(io, SB_IDENT_NAME, &f);
 

@@ -245,7 +245,7 @@ static int seal_read(const struct sb_file *f, struct vs_file *fd, struct sb_reco
                      struct vs_buf *payload, struct sb_seal_head *head)
 {
     /* aligned, because the file is open with VS_IO_DIRECT */
-    _Alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
+    alignas(SB_BLOCK_BYTES) uint8_t block[SB_BLOCK_BYTES];
     uint64_t offset;
     int r;
 

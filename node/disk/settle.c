@@ -26,7 +26,7 @@ static uint64_t durable_to(const struct sb_replay *rp, uint64_t run_seq)
 /* Return the number of intact blocks of a record's payload on the disk; 0 if it cannot be read. */
 static unsigned good_blocks(struct sb_store *s, uint64_t sb, uint32_t offset_block)
 {
-    _Alignas(SB_BLOCK_BYTES) uint8_t buf[FRAG_BLOCK_BYTES];
+    alignas(SB_BLOCK_BYTES) uint8_t buf[FRAG_BLOCK_BYTES];
     const struct sb_file *f = sb_files_find(&s->files, sb);
     uint64_t at = (uint64_t)offset_block * SB_BLOCK_BYTES;
     char name[SB_NAME_BYTES];

@@ -5,7 +5,6 @@
 #ifndef VS_NODE_DISK_STALL_H
 #define VS_NODE_DISK_STALL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct sb_store;

@@ -10,7 +10,6 @@
 #define VS_NODE_DRIVE_READ_QUEUE_H
 
 #include "common/base/list.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define READ_QUEUE_RUN_MAX     32

@@ -9,7 +9,6 @@
 #ifndef VS_NODE_DRIVE_STANDBY_H
 #define VS_NODE_DRIVE_STANDBY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct sb_standby {

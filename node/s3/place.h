@@ -10,7 +10,6 @@
 #define VS_NODE_S3_PLACE_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

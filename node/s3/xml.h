@@ -4,8 +4,6 @@
 #ifndef VS_NODE_S3_XML_H
 #define VS_NODE_S3_XML_H
 
-#include <stdbool.h>
-
 #define S3_XML_TEXT_BYTES 1100 /* The longest name of an object has 1024. */
 
 struct s3_xml_element {

@@ -6,7 +6,6 @@
 
 #include "common/base/ec.h"
 #include "common/base/id.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

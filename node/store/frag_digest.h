@@ -11,7 +11,6 @@
 #define VS_NODE_STORE_FRAG_DIGEST_H
 
 #include "common/base/sha.h"
-#include <stdbool.h>
 
 #define FRAG_CRC64_TEXT_BYTES 17 /* 16 hex digits and a NUL */
 

@@ -7,7 +7,6 @@
 #include "common/base/form.h"
 #include "common/base/version.h"
 #include "node/store/frag_sum.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define STORE_SPIN_UP_MS 30000 /* A disk that takes longer to leave standby hangs. */

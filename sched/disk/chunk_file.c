@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-_Static_assert(sizeof(struct chunk_file_head) == CHUNK_FILE_HEAD_BYTES, "the chunk begins there");
+static_assert(sizeof(struct chunk_file_head) == CHUNK_FILE_HEAD_BYTES, "the chunk begins there");
 
-static const char magic[8] = "VSCACHE1";
+[[gnu::nonstring]] static const char magic[8] = "VSCACHE1";
 
 static uint32_t head_crc(const struct chunk_file_head *h)
 {

@@ -7,7 +7,7 @@
 #define TYPE_AT    (VS_ID_BYTES - 2) /* common/base/id.h */
 #define PIECE_TYPE 0x80u             /* plus the number of the piece */
 
-_Static_assert(MF_CHUNK_BYTES_MAX / PIECE_BYTES < PIECE_TYPE, "the number fits into the type");
+static_assert(MF_CHUNK_BYTES_MAX / PIECE_BYTES < PIECE_TYPE, "the number fits into the type");
 
 struct mf_chunk piece_at(const struct chunk_fetch_env *env, const struct mf_chunk *chunk,
                          uint64_t offset)

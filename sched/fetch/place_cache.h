@@ -10,7 +10,6 @@
 #include "common/base/table.h"
 #include "meta/model/place_value.h"
 #include <pthread.h>
-#include <stdbool.h>
 
 #define PLACE_CACHE_MAX 8192
 

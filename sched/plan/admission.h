@@ -17,7 +17,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/list.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 /* No fetch is admitted while this much is in flight. */

@@ -18,7 +18,6 @@
 #include "common/base/id.h"
 #include "common/base/list.h"
 #include "common/base/table.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -18,7 +18,6 @@
 #ifndef VS_SCHED_PLAN_NODE_STATS_H
 #define VS_SCHED_PLAN_NODE_STATS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Latencies are compared among requests of similar size: gets up to 128 KiB, up to 512 KiB, larger

@@ -23,7 +23,6 @@
 
 #include "common/base/id.h"
 #include "sched/plan/read_pattern.h"
-#include <stdbool.h>
 
 #define PREFETCH_FULL_MS      30000
 #define PREFETCH_LOW_MS       15000

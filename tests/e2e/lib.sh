@@ -646,7 +646,8 @@ make_released_package() {
     if ! compgen -G "$cache/vstack_*.deb" >/dev/null; then
         mkdir "$source"
         git -C "$ROOT" archive "$1" | tar -x -C "$source"
-        env -u CFLAGS DEB_BUILD_OPTIONS=noopt "$source/packaging/deb.sh" "$cache" >"$CASE_DIR/release.log" 2>&1
+        # The compiler of that time cleared all of a union; see ZEROING in the Makefile.
+        env -u CFLAGS -u WERROR CC="gcc -fzero-init-padding-bits=all" DEB_BUILD_OPTIONS=noopt "$source/packaging/deb.sh" "$cache" >"$CASE_DIR/release.log" 2>&1
     fi
     exec {lock}>&-
     cp "$cache"/vstack_*.deb "$2"

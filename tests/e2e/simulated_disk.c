@@ -11,7 +11,6 @@
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,7 +46,7 @@ static struct {
     _Atomic(struct disk *) disk; /* NULL: no superblock file */
     _Atomic uint64_t file;
 } fds[FDS_MAX];
-static _Thread_local struct {
+static thread_local struct {
     uint64_t file, from, to;
 } ahead; /* the last readahead() of this thread, which is cached */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards all disks */

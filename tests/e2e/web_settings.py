@@ -105,7 +105,7 @@ def alerts(b):
 
 
 def late_refusal(b):
-    """What can be known is refused first. A disk that was formatted is reported, even if the command then changes nothing."""
+    """What can be known is refused first. A formatted disk is reported, even if the command then changes nothing."""
     def post(url):
         return b.run("return fetch(arguments[0], {method: 'POST'}).then((r) => r.json())", url)
 

@@ -14,7 +14,6 @@
 #include <linux/fuse.h>
 #include <signal.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +27,7 @@
 #define RESENT        (UINT64_C(1) << 63)
 
 static _Atomic uint64_t fatal_reply, held_reply;
-static _Thread_local bool is_poisoned; /* the last request of this thread */
+static thread_local bool is_poisoned; /* the last request of this thread */
 
 void fuse_session_process_buf(void *session, const void *request);
 

@@ -10,7 +10,6 @@
 
 #include "common/base/assert.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -8,7 +8,6 @@
 #include "tests/lin/lin_check.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 /* An operation in one of the three orders. */

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs a checker on files; what it has found clean before, in any checkout, is not read again.
 
-    clean.py clang-tidy OBJECTS SOURCE.c... -- FLAG...       OBJECTS: the folder that has SOURCE.d, what the compiler read for it
+    clean.py clang-tidy-22 OBJECTS SOURCE.c... -- FLAG...    OBJECTS: the folder that has SOURCE.d, what the compiler read for it
     clean.py clang-format SOURCE...
     clean.py shellcheck SCRIPT... -- FLAG...                 all scripts, since they source each other
 
@@ -58,7 +58,7 @@ def main():
         paths, flags = paths[:end], paths[end:]
     rules = subprocess.run([tool, "--version"], capture_output=True, check=True).stdout + " ".join(flags).encode()
     at_once, stderr = AT_ONCE, None
-    if tool == "clang-tidy":
+    if tool.startswith("clang-tidy"):
         objects, at_once, stderr = paths.pop(0), len(paths), subprocess.DEVNULL
         rules += b"".join(hashlib.sha256(content(r)).digest() for r in (".clang-tidy", "tests/.clang-tidy"))
         before, behind, reads = ["--quiet"], flags, lambda path: compiled(path, objects)

@@ -36,7 +36,7 @@ LIBRARIES = {
 PURE_SYSTEM = {
     "assert.h", "cpuid.h", "ctype.h", "endian.h", "errno.h", "fnmatch.h", "immintrin.h",
     "inttypes.h", "limits.h", "math.h",
-    "stdalign.h", "stdarg.h", "stdatomic.h", "stdbool.h", "stddef.h", "stdint.h", "stdio.h",
+    "stdarg.h", "stdatomic.h", "stdckdint.h", "stddef.h", "stdint.h", "stdio.h",
     "stdlib.h", "string.h", "strings.h", "sys/types.h", "sys/stat.h",
 }
 PURE_CALLS = re.compile(

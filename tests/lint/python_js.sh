@@ -28,7 +28,7 @@ files = [os.path.abspath(f) for f in sys.argv[1:]]
 roots = sorted({os.path.dirname(f) for f in files} | {os.path.abspath("common/page")})
 json.dump({"files": files, "compilerOptions": {"rootDirs": roots}}, sys.stdout)' "$@" >"$config"
     output=$("$TOOLS/node_modules/.bin/tsc" -p "$config" --noEmit --allowJs --checkJs --strict --pretty false \
-        --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom,dom.iterable)
+        --target es2022 --module es2022 --moduleResolution bundler --lib es2022,dom)
     status=$?
     rm -f "$config"
     [ "$status" -ne 0 ] || return 0

@@ -111,7 +111,7 @@ sed -i '/NEEDSWORK/d' "$tree/common/base/word.h"
 # clang-tidy reads the rules of the tree that a file lies in.
 cp "$(dirname "$lint")/../../.clang-tidy" "$tree"
 append common/base/tool.c 'int f(int a)' '{' '    if (a)' '        return 1;' '    else' '        return 1;' '}'
-! clang-tidy --quiet "$tree/common/base/tool.c" -- -I"$tree" >/dev/null 2>&1 || {
+! clang-tidy-22 --quiet "$tree/common/base/tool.c" -- -I"$tree" >/dev/null 2>&1 || {
     echo "selftest: clang-tidy: nothing was found in a bad file"
     bad=1
 }

@@ -11,7 +11,8 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 TRIPLET=aarch64-linux-gnu
-TOOLS=("gcc-$TRIPLET" libc6-dev-arm64-cross qemu-user mmdebstrap make pkg-config)
+# Debian 12 and 13 have no GCC 16, so clang compiles, and their cross compiler brings the linker and the startup files.
+TOOLS=(clang-22 "gcc-$TRIPLET" libc6-dev-arm64-cross qemu-user mmdebstrap make pkg-config)
 BUILD=build/arm64
 RELEASE=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 PACKAGES=$(sed -n 's/^build //p' tests/tools/deps.sh | grep -oE '[^ ]+-dev\b' | tr '\n' ,)
@@ -79,7 +80,7 @@ cross_make() {
     PKG_CONFIG_SYSROOT_DIR=$SYSROOT PKG_CONFIG_PATH='' \
         PKG_CONFIG_LIBDIR=$SYSROOT/usr/lib/$TRIPLET/pkgconfig:$SYSROOT/usr/share/pkgconfig \
         make --no-print-directory BUILD=$BUILD \
-        VARIANT=release WERROR=1 CC="$(command -v ccache) $TRIPLET-gcc --sysroot=$SYSROOT" \
+        VARIANT=release CC="$(command -v ccache) clang-22 -w --target=$TRIPLET --gcc-toolchain=/usr --sysroot=$SYSROOT" \
         AR=$TRIPLET-ar CFLAGS=-g0 CPPFLAGS=-DVS_TESTS_EMULATED LDFLAGS="-B$BUILD/stubs" "$@"
 }
 

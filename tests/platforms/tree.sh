@@ -47,7 +47,7 @@ enter() {
         umount --lazy /media
         cd /src
         shift 2
-        env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin WERROR=1 CFLAGS=-g1 \
+        env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin WERROR=1 CFLAGS=-g1 \
             CPPFLAGS=-D_FORTIFY_SOURCE=3 "$@" &
         wait $!' enter "$root" "${SHARE:-}" ${JOBS:+"JOBS=$JOBS"} "$@" 9>&-
 }
@@ -57,6 +57,7 @@ exec 9>"$root.lock"
 flock 9
 [ -e "$root/created" ] || create_tree "$suite" "$root"
 copy_checkout
+"$checkout/packaging/compiler.sh" lend "$root"
 [ -x "$root/usr/bin/ccache" ] ||
     enter sh -c 'apt-get update && apt-get install -y --no-install-recommends ccache make' \
         >>"$root.log" 2>&1 || die "apt-get failed: $(tail -n 3 "$root.log")"

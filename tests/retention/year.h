@@ -2,7 +2,6 @@
 #ifndef VS_TESTS_RETENTION_YEAR_H
 #define VS_TESTS_RETENTION_YEAR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define YEAR_ORACLES   3

@@ -83,7 +83,7 @@ static int op_change(void *arg, const uint8_t *cur, size_t cur_len, const uint8_
     case WHAT_RAISE:
         op->made = is;
         op->made.generation = op->value.generation;
-        /* fall through */
+        [[fallthrough]];
     default:
         if (is.state != REG_LIVE || is.generation != op->expect.generation ||
             is.tag != op->expect.tag)

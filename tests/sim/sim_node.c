@@ -172,7 +172,7 @@ static void node_judge(struct reg_sim *s, struct reg_client *c)
         item.what = WHAT_RAISE;
         item.expect = m->value;
         item.value.generation = c->generation;
-        /* fall through */
+        [[fallthrough]];
     case FRAG_TOMB_FIRST:
         c->step = NODE_ACT;
         reg_client_want(s, c, &item);

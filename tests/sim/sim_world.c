@@ -13,7 +13,7 @@
 
 static struct sim_world *running; /* whose violation a failed VS_ASSERT is */
 
-_Noreturn void vs_assert_fail(const char *expr, const char *file, int line, const char *func)
+[[noreturn]] void vs_assert_fail(const char *expr, const char *file, int line, const char *func)
 {
     if (running != NULL)
         world_violation(running, "%s:%d %s: assertion \"%s\" does not hold", file, line, func,
@@ -379,7 +379,7 @@ void world_say(struct sim_world *w, const char *fmt, ...)
     putchar('\n');
 }
 
-_Noreturn void world_violation(struct sim_world *w, const char *fmt, ...)
+[[noreturn]] void world_violation(struct sim_world *w, const char *fmt, ...)
 {
     va_list ap;
 

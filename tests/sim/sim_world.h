@@ -18,7 +18,6 @@
 #ifndef VS_TESTS_SIM_SIM_WORLD_H
 #define VS_TESTS_SIM_SIM_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -130,7 +129,7 @@ void world_revive(struct sim_world *w, unsigned proc);
 void world_mix(struct sim_world *w, uint64_t v);
 bool world_tracing(const struct sim_world *w);
 void world_say(struct sim_world *w, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-_Noreturn void world_violation(struct sim_world *w, const char *fmt, ...)
+[[noreturn]] void world_violation(struct sim_world *w, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
 /* The schedule missed a statistical bound. sim_run() limits how many schedules may. */
 void world_outlier(struct sim_world *w, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

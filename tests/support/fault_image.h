@@ -4,7 +4,6 @@
 #ifndef VS_TESTS_FAULT_IMAGE_H
 #define VS_TESTS_FAULT_IMAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

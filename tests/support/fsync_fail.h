@@ -2,8 +2,6 @@
 #ifndef VS_TESTS_FSYNC_FAIL_H
 #define VS_TESTS_FSYNC_FAIL_H
 
-#include <stdbool.h>
-
 /* While `fails`, fsync(2) of a directory is -1 with EIO. */
 void fsync_fail_dirs(bool fails);
 

@@ -6,7 +6,6 @@
 #ifndef VS_TESTS_HTTP_SCRIPT_H
 #define VS_TESTS_HTTP_SCRIPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef VS_TESTS_LOOP_FS_H
 #define VS_TESTS_LOOP_FS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct loop_fs {

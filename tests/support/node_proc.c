@@ -42,7 +42,7 @@ static void program_path(const char *program, char path[4096])
     snprintf(path, 4096, "%s", program); /* as it will be missed */
 }
 
-_Noreturn static void child(const char *path, char *const argv[], int out_fd)
+[[noreturn]] static void child(const char *path, char *const argv[], int out_fd)
 {
     sigset_t none;
 

@@ -27,9 +27,10 @@ void nsf_init(struct nsf *f)
 
 void nsf_open(struct nsf *f)
 {
-    struct ns_entry e = { .kind = NS_E_CLUSTER, .cluster = { "cluster of tests" } };
+    struct ns_entry e = { .kind = NS_E_CLUSTER };
 
     nsf_init(f);
+    memcpy(e.cluster.b, "cluster of tests", VS_ID_BYTES);
     e.attr.uid = e.attr.gid = 7;
     assert_int_equal(nsf_do(f, &e), 0);
 }

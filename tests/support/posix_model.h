@@ -4,7 +4,6 @@
 #ifndef VS_TESTS_SUPPORT_POSIX_MODEL_H
 #define VS_TESTS_SUPPORT_POSIX_MODEL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PM_NODES 48

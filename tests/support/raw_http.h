@@ -3,7 +3,6 @@
 #ifndef VS_TESTS_RAW_HTTP_H
 #define VS_TESTS_RAW_HTTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

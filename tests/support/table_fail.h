@@ -2,8 +2,6 @@
 #ifndef VS_TESTS_TABLE_FAIL_H
 #define VS_TESTS_TABLE_FAIL_H
 
-#include <stdbool.h>
-
 /* The n-th allocation of a hash table from now on fails (0: the next one), and it alone. */
 void table_fail_at(unsigned n);
 /* Has it failed? Nothing fails any more. */

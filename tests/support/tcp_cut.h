@@ -9,7 +9,6 @@
 #ifndef VS_TESTS_TCP_CUT_H
 #define VS_TESTS_TCP_CUT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TCP_CUT_CONNECTIONS_MAX 128 /* more are closed */

@@ -14,7 +14,6 @@
 #ifndef VS_TESTS_TIMING_H
 #define VS_TESTS_TIMING_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "common/base/clock.h"

@@ -7,7 +7,6 @@
  *
  * A third number adds running time, which the trash needs to expire, and leaves timeouts alone. */
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

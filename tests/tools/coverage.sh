@@ -8,15 +8,15 @@ set -euo pipefail
 build=$(realpath "${1:?usage: tests/tools/coverage.sh BUILD}")
 cd "$(dirname "$(realpath "$0")")/../.."
 
-llvm-profdata-14 merge -sparse "$build"/profiles/*.profraw -o "$build/merged.profdata"
+llvm-profdata-22 merge -sparse "$build"/profiles/*.profraw -o "$build/merged.profdata"
 inputs=(-instr-profile "$build/merged.profdata" "$build/vstackfs" -object "$build/vstack-meta" -object "$build/vstack-node")
 
 rm -rf "$build/coverage"
-llvm-cov-14 show -show-instantiations=false -output-dir "$build/coverage" "${inputs[@]}"
+llvm-cov-22 show -show-instantiations=false -output-dir "$build/coverage" "${inputs[@]}"
 
 printf '\n%-20s %8s %8s %8s\n' directory lines executed percent
 # In the lcov format, SF is a source file, and DA one of its lines with its count.
-llvm-cov-14 export -format=lcov -skip-functions "${inputs[@]}" | awk -F '[:,]' -v root="$PWD/" '
+llvm-cov-22 export -format=lcov -skip-functions "${inputs[@]}" | awk -F '[:,]' -v root="$PWD/" '
     function row(name, all, run) { return sprintf("%-20s %8d %8d %8.1f", name, all, run, 100 * run / all) }
     $1 == "SF" {
         dir = index($0, "SF:" root) == 1 ? substr($0, length("SF:" root) + 1) : ""

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that building and testing need.
+# Installs the Debian packages that building and testing need. GCC 16 and Node.js 26 are not among them.
 #
 #   tests/tools/deps.sh [build] [demo] [test] [lint] [ci] [release] [dist] [coverage] [bench] [peers]     default: build demo test
 #
@@ -13,7 +13,7 @@ set -euo pipefail
 # The one list of packages. A line: group, then packages.
 packages() {
     cat <<'LIST'
-build gcc libc6-dev make pkg-config
+build binutils libc6-dev make pkg-config
 build libfuse3-dev fuse3 libcurl4-openssl-dev libmicrohttpd-dev libcjson-dev libisal-dev
 build librocksdb-dev libssl-dev libseccomp-dev libutf8proc-dev libuchardet-dev uthash-dev
 build libavformat-dev libavcodec-dev libavutil-dev libheif-dev libmount-dev libexpat1-dev
@@ -21,15 +21,15 @@ demo  ffmpeg
 test  libcmocka-dev git man-db dpkg-dev curl ca-certificates e2fsprogs fdisk xfsprogs btrfs-progs
 test  ffmpeg mpv vlc-bin vlc-plugin-base
 test  acl attr jq gojq xxhash openssl rsync wget strace python3 python3-cryptography util-linux procps systemd logrotate psmisc iproute2
-lint  shellcheck clang-format clang-tidy flake8 mypy python3 python3-cryptography git npm spin
+lint  shellcheck clang-format clang-tidy-22 flake8 mypy python3 python3-cryptography git spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
-ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld clang-14 libclang-rt-14-dev
+ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld
 ci    dosfstools exfatprogs exfat-fuse ntfs-3g snapraid cryptsetup-bin libheif-examples
 ci    restic jdupes mkvtoolnix
 release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw borgbackup
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent
 dist  mmdebstrap debian-archive-keyring buildah apt-utils gpg gpg-agent git
-coverage clang-14 libclang-rt-14-dev llvm-14
+coverage clang-22 libclang-rt-22-dev llvm-22
 bench fio python3 ffmpeg strace
 peers glusterfs-server moosefs-master moosefs-chunkserver moosefs-client mergerfs
 LIST
@@ -42,9 +42,6 @@ wanted=$(for g in "${groups[@]}"; do
     packages | awk -v g="$g" '$1 == g { for (i = 2; i <= NF; i++) print $i }'
 done | sort -u)
 [ -n "$wanted" ] || { echo "deps: no such group: ${groups[*]}" >&2; exit 2; }
-
-# Node.js from other sources brings its own npm, and conflicts with Debian's.
-! command -v npm >/dev/null || wanted=$(grep -vx npm <<<"$wanted")
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
     echo "deps: this is not a Debian system; install by hand what these packages hold:" >&2

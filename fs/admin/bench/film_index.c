@@ -1,7 +1,6 @@
 /* film_index: follows the elements at the top level of a film to its index. */
 #include "fs/admin/bench/film_index.h"
 #include "ingest/cut/box_scan.h"
-#include <stdbool.h>
 #include <string.h>
 
 #define EBML_ID       0x1a45dfa3

@@ -5,7 +5,6 @@
 #ifndef VS_FS_ADMIN_BENCH_MACHINE_H
 #define VS_FS_ADMIN_BENCH_MACHINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -8,7 +8,6 @@
 #ifndef VS_FS_ADMIN_BENCH_PLAYER_H
 #define VS_FS_ADMIN_BENCH_PLAYER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PLAYER_START_S  2

@@ -6,7 +6,6 @@
 #define VS_FS_ADMIN_BENCH_REPORT_H
 
 #include "common/base/json.h"
-#include <stdbool.h>
 
 struct report {
     struct vs_json *root;         /* the object that is printed at the end */

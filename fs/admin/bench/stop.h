@@ -5,7 +5,6 @@
 #ifndef VS_FS_ADMIN_BENCH_STOP_H
 #define VS_FS_ADMIN_BENCH_STOP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 void bench_stop_on_signals(void);

@@ -20,7 +20,7 @@
 
 #define UMOUNT_WAIT_S 120
 
-_Static_assert(CLI_PATH_BYTES == MOUNT_POINT_PATH_BYTES, "a mount point is a path");
+static_assert(CLI_PATH_BYTES == MOUNT_POINT_PATH_BYTES, "a mount point is a path");
 
 /* Open DATA/lock of a mount. Returns -1 if it cannot be opened. The mount may belong to another
  * user, who chose the path: no link leads root from there to a file or device of the system. */

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-_Static_assert(CLI_GRANTS_MAX <= PERSON_FOLDERS_MAX, "a request has space for all options");
+static_assert(CLI_GRANTS_MAX <= PERSON_FOLDERS_MAX, "a request has space for all options");
 
 #define HOUSEHOLD_AUTO __attribute__((cleanup(household_close)))
 

@@ -8,7 +8,6 @@
 #include "common/base/buf.h"
 #include "common/base/err.h"
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Marks a directory that is still being filled, or a file that lacks an attribute. Only what has it

@@ -5,7 +5,6 @@
 #ifndef VS_FS_ADMIN_COPY_MIRROR_FREEZE_H
 #define VS_FS_ADMIN_COPY_MIRROR_FREEZE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Zeroed, it is empty. These are tsearch(3) trees of texts. */

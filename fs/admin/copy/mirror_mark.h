@@ -9,7 +9,6 @@
 #include "common/expiry/clock_gap.h"
 #include "common/expiry/clock_witness.h"
 #include "fs/mount/report/mirrors.h"
-#include <stdbool.h>
 
 #define MIRROR_CHECKSUM_TEXT    "it does not match the checksum that the mirror has recorded"
 #define MIRROR_ID_BYTES         17

@@ -8,7 +8,6 @@
 #define VS_FS_ADMIN_COPY_MIRROR_PATHS_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 

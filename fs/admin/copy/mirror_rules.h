@@ -5,7 +5,6 @@
 #ifndef VS_FS_ADMIN_COPY_MIRROR_RULES_H
 #define VS_FS_ADMIN_COPY_MIRROR_RULES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 

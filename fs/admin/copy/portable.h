@@ -6,7 +6,6 @@
 #define VS_FS_ADMIN_COPY_PORTABLE_H
 
 #include "fs/admin/copy/rules.h"
-#include <stdbool.h>
 #include <stddef.h>
 
 #define COPY_NFS4_ACL_XATTR "system.nfs4_acl"

@@ -4,7 +4,6 @@
 #ifndef VS_FS_ADMIN_COPY_RULES_H
 #define VS_FS_ADMIN_COPY_RULES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 

@@ -17,7 +17,7 @@
 #define CIFS_MAGIC        0xff534d42 /* Headers before Linux 5.17 lack these two. */
 #define SMB2_MAGIC        0xfe534d42
 
-_Static_assert(COPY_VOLUME_UUID_BYTES == BTRFS_UUID_SIZE, "the size of a UUID");
+static_assert(COPY_VOLUME_UUID_BYTES == BTRFS_UUID_SIZE, "the size of a UUID");
 
 static unsigned long file_system_type(int fd)
 {

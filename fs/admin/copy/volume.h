@@ -5,7 +5,6 @@
 #ifndef VS_FS_ADMIN_COPY_VOLUME_H
 #define VS_FS_ADMIN_COPY_VOLUME_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 

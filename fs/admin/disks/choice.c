@@ -121,7 +121,7 @@ void disk_choice_suggest(const struct disk_list *list, unsigned offer, enum disk
     const unsigned highest = number_disks(list, offer, index);
     size_t len = 0;
 
-    _Static_assert(DISK_CHOICE_BYTES >= HOST_DISKS_MAX * sizeof("256"), "each number fits");
+    static_assert(DISK_CHOICE_BYTES >= HOST_DISKS_MAX * sizeof("256"), "each number fits");
     for (unsigned n = 1; n <= highest; n++) {
         const struct host_disk *d = &list->disks[index[n]];
         const bool is_new_usb = strcmp(d->port, "USB") == 0 && has_content(d, DISK_OFFER_NEW);

@@ -5,7 +5,6 @@
 #define VS_FS_ADMIN_DISKS_ERASE_RULE_H
 
 #include "common/base/id.h"
-#include <stdbool.h>
 
 #define ERASE_SERIAL_END_MIN 4 /* characters that the owner types */
 

@@ -7,7 +7,6 @@
 #define VS_FS_ADMIN_DISKS_IMAGE_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 
 #define DISK_MIB          (UINT64_C(1) << 20)
 #define DISK_BLOCK_BYTES  4096u /* the largest logical sector */

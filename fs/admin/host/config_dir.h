@@ -6,7 +6,6 @@
 #define VS_FS_ADMIN_HOST_CONFIG_DIR_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 
 #define MACHINE_PATH_BYTES     1024
 #define MACHINE_FILE_BYTES_MAX (1u << 20) /* of /etc/fstab and the like */

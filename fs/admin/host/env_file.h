@@ -8,7 +8,6 @@
 #ifndef VS_FS_ADMIN_HOST_ENV_FILE_H
 #define VS_FS_ADMIN_HOST_ENV_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ENV_KEY_BYTES   128  /* A line with a longer key is stray. */

@@ -5,7 +5,6 @@
 #define VS_FS_ADMIN_HOST_SAMBA_H
 
 #include "common/base/err.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SAMBA_CONF "/etc/samba/smb.conf"

@@ -18,7 +18,6 @@
 #include "common/base/err.h"
 #include "common/base/node_set.h"
 #include "common/cluster/json.h"
-#include <stdbool.h>
 
 #define MACHINES_MAX                NODES_MAX
 #define MACHINE_NAME_BYTES          41

@@ -7,7 +7,6 @@
 #ifndef VS_FS_ADMIN_PEOPLE_SHARE_TEXT_H
 #define VS_FS_ADMIN_PEOPLE_SHARE_TEXT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define SHARE_NAME_BYTES 72 /* Windows allows 80 characters. */

@@ -52,7 +52,7 @@ static const char *old_metadata(const struct recover *rec)
 
 void recover_describe_plan(struct recover *rec, struct recover_plan *ret)
 {
-    _Static_assert(RECOVER_PATH_BYTES == CLI_PATH_BYTES, "a target is a path");
+    static_assert(RECOVER_PATH_BYTES == CLI_PATH_BYTES, "a target is a path");
     for (unsigned i = 0; i < rec->node_count; i++)
         rec->places[i] = rec->nodes[i]->path;
     *ret = (struct recover_plan){ .state = rec->state,

@@ -9,7 +9,6 @@
 
 #include "common/base/id.h"
 #include "meta/replica/history_id.h"
-#include <stdbool.h>
 #include <stddef.h>
 
 /* How a node was found, the most explicit way first. */

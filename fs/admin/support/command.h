@@ -5,7 +5,6 @@
 
 #include "common/base/json.h"
 #include "fs/admin/support/options.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CLI_PATH_BYTES 4096

@@ -2,7 +2,6 @@
 #include "fs/admin/support/moment.h"
 #include "common/base/decimal.h"
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define SECONDS_MAX (UINT64_C(1) << 36)

@@ -3,8 +3,6 @@
 #ifndef VS_FS_ADMIN_SUPPORT_QUESTION_H
 #define VS_FS_ADMIN_SUPPORT_QUESTION_H
 
-#include <stdbool.h>
-
 #define QUESTION_ANSWER_BYTES 4100 /* A terminal limits its lines to 4,096. */
 
 /* Ask "QUESTION [USUAL]: ". An empty answer stands for `usual`; if that is NULL, the question is

@@ -9,7 +9,6 @@
 #define VS_FS_ADMIN_TERMINAL_LINES_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LINES_BYTES_MAX (4u << 20)

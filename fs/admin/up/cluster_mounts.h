@@ -10,7 +10,6 @@
 #define VS_FS_ADMIN_UP_CLUSTER_MOUNTS_H
 
 #include "common/cluster/json.h"
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define CLUSTER_MOUNTS_NAME_BYTES 64

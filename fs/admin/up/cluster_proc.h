@@ -11,7 +11,6 @@
 
 #include "common/base/err.h"
 #include "common/cluster/json.h"
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define CLUSTER_PROC_LOG_BYTES  320

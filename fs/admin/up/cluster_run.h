@@ -27,7 +27,6 @@
 #include "common/base/err.h"
 #include "common/cluster/file.h"
 #include "fs/admin/up/cluster_proc.h"
-#include <stdbool.h>
 
 #define CLUSTER_RUN_DIR_BYTES_MAX 190
 #define CLUSTER_RUN_NODES_DEFAULT 5

@@ -8,7 +8,6 @@
 #ifndef VS_FS_ADMIN_UP_DAEMON_H
 #define VS_FS_ADMIN_UP_DAEMON_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Say whether this process runs `program` with `arg` among its arguments. */

@@ -4,8 +4,6 @@
 #ifndef VS_FS_MOUNT_ALERTS_ALERT_MAIL_H
 #define VS_FS_MOUNT_ALERTS_ALERT_MAIL_H
 
-#include <stdbool.h>
-
 #define ALERT_MAIL_SCHEME "mailto:"
 
 /* Say whether this is one plain NAME@HOST, which is neither an option, a file nor a program for

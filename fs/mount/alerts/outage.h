@@ -8,8 +8,6 @@
 #ifndef VS_FS_MOUNT_ALERTS_OUTAGE_H
 #define VS_FS_MOUNT_ALERTS_OUTAGE_H
 
-#include <stdbool.h>
-
 bool outage_is_reported(const char *mountpoint);
 void outage_note_reported(const char *mountpoint);
 /* Delete the record, and say whether there was one. */

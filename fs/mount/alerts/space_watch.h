@@ -7,7 +7,6 @@
 #ifndef VS_FS_MOUNT_ALERTS_SPACE_WATCH_H
 #define VS_FS_MOUNT_ALERTS_SPACE_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SPACE_WATCH_PERCENT_DEFAULT 10

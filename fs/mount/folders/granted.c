@@ -14,7 +14,7 @@
 
 #define SHARED_CACHE_NS (5 * VS_NS_PER_S)
 
-_Static_assert(GRANTS_TEXT_BYTES == FOLDER_VALUE_BYTES, "grants are a setting");
+static_assert(GRANTS_TEXT_BYTES == FOLDER_VALUE_BYTES, "grants are a setting");
 
 struct inodes {
     uint64_t *v;

@@ -9,7 +9,6 @@
 #define VS_FS_MOUNT_FOLDERS_USAGE_TREE_H
 
 #include "common/base/table.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 /* in place of usage_name_hash(): the name of a file that is not committed yet */

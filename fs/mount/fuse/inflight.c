@@ -55,7 +55,7 @@ static struct {
     struct vs_list buckets[INFLIGHT_BUCKETS], by_age, abandoned, deferred;
 } table = { .lock = PTHREAD_MUTEX_INITIALIZER, .round = 1 };
 
-static _Thread_local uint64_t current_unique; /* of the request whose callback runs here */
+static thread_local uint64_t current_unique; /* of the request whose callback runs here */
 
 static struct vs_list *bucket_of(uint64_t unique)
 {

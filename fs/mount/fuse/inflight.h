@@ -17,7 +17,6 @@
 #define VS_FS_MOUNT_FUSE_INFLIGHT_H
 
 #include "common/base/clock.h"
-#include <stdbool.h>
 #include <stddef.h>
 
 /* VSTACK_MIN_TIMEOUT raises these three times. */

@@ -41,7 +41,7 @@ struct fuse_loop {
     int error;                          /* first error of reading requests, or 0 */
 };
 
-static _Thread_local struct fuse_loop *loop_here; /* the loop of this thread, or NULL */
+static thread_local struct fuse_loop *loop_here; /* the loop of this thread, or NULL */
 
 #define LOOP_PAUSE_STEP_US 500
 

@@ -11,8 +11,6 @@
 #ifndef VS_FS_MOUNT_FUSE_LOOP_H
 #define VS_FS_MOUNT_FUSE_LOOP_H
 
-#include <stdbool.h>
-
 #define FUSE_LOOP_THREADS_MAX 16
 /* Of these, so many may wait for metadata and stores. The others always read requests. */
 #define FUSE_LOOP_CALLS_MAX   8

@@ -14,7 +14,6 @@
 #ifndef VS_FS_MOUNT_FUSE_VIEW_NODE_H
 #define VS_FS_MOUNT_FUSE_VIEW_NODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum view_kind { VIEW_WRITE, VIEW_READ, VIEW_PAST, VIEW_FRAME };

@@ -27,8 +27,8 @@
 #define WIRE_NOTIFY_RESEND    7
 #define WIRE_NOTIFY_INC_EPOCH 8
 
-static _Thread_local bool wire_kills, wire_is_replaying;
-static _Thread_local uint64_t wire_unique;
+static thread_local bool wire_kills, wire_is_replaying;
+static thread_local uint64_t wire_unique;
 /* number of the INIT request whose answer must be completed; 0 when there is none */
 static _Atomic uint64_t wire_init;
 /* those of WIRE_FLAGS that the kernel offers; set before `wire_init` */

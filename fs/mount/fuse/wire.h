@@ -18,7 +18,6 @@
 #ifndef VS_FS_MOUNT_FUSE_WIRE_H
 #define VS_FS_MOUNT_FUSE_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(CRYPT_BLOCK_BYTES <= NS_XATTR_VALUE_BYTES_MAX, "the metadata takes a block");
+static_assert(CRYPT_BLOCK_BYTES <= NS_XATTR_VALUE_BYTES_MAX, "the metadata takes a block");
 
 static bool is_content(const char *name)
 {

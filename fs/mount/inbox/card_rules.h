@@ -9,7 +9,6 @@
 #ifndef VS_FS_MOUNT_INBOX_CARD_RULES_H
 #define VS_FS_MOUNT_INBOX_CARD_RULES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -97,7 +97,7 @@ static bool find_path(struct vsfs *fs, uint64_t dir, char ret[ANNOUNCE_PATH_BYTE
 {
     struct inode *i;
 
-    _Static_assert(ANNOUNCE_PATH_BYTES == READ_REPORT_PATH_BYTES, "one path");
+    static_assert(ANNOUNCE_PATH_BYTES == READ_REPORT_PATH_BYTES, "one path");
     ret[0] = '\0';
     if (dir == NS_INO_ROOT)
         return true;

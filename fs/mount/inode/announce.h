@@ -17,7 +17,6 @@
 #define VS_FS_MOUNT_INODE_ANNOUNCE_H
 
 #include "fs/mount/inode/announce_child.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

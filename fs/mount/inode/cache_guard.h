@@ -16,7 +16,6 @@
 #define VS_FS_MOUNT_INODE_CACHE_GUARD_H
 
 #include "common/base/clock.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

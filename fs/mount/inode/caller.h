@@ -4,7 +4,6 @@
 #ifndef VS_FS_MOUNT_INODE_CALLER_H
 #define VS_FS_MOUNT_INODE_CALLER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -5,7 +5,6 @@
 #ifndef VS_FS_MOUNT_INODE_GRANT_H
 #define VS_FS_MOUNT_INODE_GRANT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define GRANTS_SETTING    "grants"

@@ -15,8 +15,8 @@
 #define SEGMENT_BYTES   (SEGMENT_RECORDS * sizeof(struct handover_record))
 #define SEGMENTS_MAX    32768
 
-_Static_assert(sizeof(struct handover_record) == 304, "workers of all releases share the layout");
-_Static_assert(SEGMENT_BYTES % PAGE_BYTES_MAX == 0, "a segment begins on a page");
+static_assert(sizeof(struct handover_record) == 304, "workers of all releases share the layout");
+static_assert(SEGMENT_BYTES % PAGE_BYTES_MAX == 0, "a segment begins on a page");
 
 static struct {
     int fd;
@@ -31,7 +31,7 @@ static struct {
     struct handover_record *free;                /* a list, linked by `count` */
 } memory = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
-static _Thread_local struct handover_record *current_change;
+static thread_local struct handover_record *current_change;
 
 static void *map(size_t offset, size_t bytes)
 {

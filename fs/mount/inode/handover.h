@@ -14,7 +14,6 @@
 #ifndef VS_FS_MOUNT_INODE_HANDOVER_H
 #define VS_FS_MOUNT_INODE_HANDOVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

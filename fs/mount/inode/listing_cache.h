@@ -15,7 +15,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/list.h"
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Well below the time for which the kernel caches attributes. After that time, `ls -l` needs the

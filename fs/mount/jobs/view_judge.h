@@ -9,7 +9,6 @@
 #ifndef VS_FS_MOUNT_JOBS_VIEW_JUDGE_H
 #define VS_FS_MOUNT_JOBS_VIEW_JUDGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define VIEW_MS_MIN      30000

@@ -147,7 +147,7 @@ static int make_report(struct view_report *v)
     uint64_t ino;
     int r = 0;
 
-    _Static_assert(VIEW_REPORT_HANDLES_MAX <= VIEWS_REPORT_MAX, "a report has room for all");
+    static_assert(VIEW_REPORT_HANDLES_MAX <= VIEWS_REPORT_MAX, "a report has room for all");
     if (items == NULL)
         return -ENOMEM;
     v->runs++;

@@ -25,9 +25,9 @@
 
 /* Effects take the rest of a record. That of an empty file is several times its entry. */
 #define RECORD_ENTRIES_BYTES (TAIL_RECORD_BYTES_MAX / 8)
-_Static_assert(TAIL_ENTRY_BYTES_MAX + TAIL_HEAD_BYTES <= TAIL_RECORD_BYTES_MAX, "one entry fits");
+static_assert(TAIL_ENTRY_BYTES_MAX + TAIL_HEAD_BYTES <= TAIL_RECORD_BYTES_MAX, "one entry fits");
 
-_Static_assert(META_TAIL_SESSION_RECORDS < NS_SESSION_RANGES_MAX, "each record may be a range");
+static_assert(META_TAIL_SESSION_RECORDS < NS_SESSION_RANGES_MAX, "each record may be a range");
 
 /* ---- writing one record ---- */
 
@@ -434,7 +434,7 @@ static int write_due(struct meta_tail *t, bool all)
     int r = 0;
 
     VS_LOCK_SCOPE(&t->writing);
-    for (int n = 0; r == 0 && more; n++) {
+    while (r == 0 && more) {
         const bool has_session = t->session != NULL && t->records < META_TAIL_SESSION_RECORDS;
 
         pthread_mutex_lock(&t->lock);

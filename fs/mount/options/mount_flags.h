@@ -9,8 +9,6 @@
 #ifndef VS_FS_MOUNT_OPTIONS_MOUNT_FLAGS_H
 #define VS_FS_MOUNT_OPTIONS_MOUNT_FLAGS_H
 
-#include <stdbool.h>
-
 /* The default flags of a mount, as in libfuse. */
 #define MOUNT_FLAGS_DEFAULT (MOUNT_FLAG_NOSUID | MOUNT_FLAG_NODEV)
 

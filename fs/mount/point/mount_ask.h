@@ -10,8 +10,6 @@
 #ifndef VS_FS_MOUNT_POINT_MOUNT_ASK_H
 #define VS_FS_MOUNT_POINT_MOUNT_ASK_H
 
-#include <stdbool.h>
-
 /* Read the whole text of MOUNT/.vstack/NAME; the caller frees it. Returns a negative errno; -ETIME:
  * the mount does not respond in time for a command to answer within 5 s. */
 int mount_ask_report(const char *mount, const char *name, char **ret);

@@ -6,7 +6,6 @@
 #include "common/base/err.h"
 #include "common/os/mount_table.h"
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef VS_FS_MOUNT_POINT_MOUNT_UNIT_H
 #define VS_FS_MOUNT_POINT_MOUNT_UNIT_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define MOUNT_UNIT_STOP    "systemctl stop vstackfs"

@@ -9,7 +9,6 @@
 #ifndef VS_FS_MOUNT_POINT_PAGE_MARK_H
 #define VS_FS_MOUNT_POINT_PAGE_MARK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/resource.h>
 #include <sys/types.h>

@@ -10,9 +10,9 @@
 
 #define LEAF_NLINK 2 /* of a directory without subdirectories */
 
-_Static_assert(PATH_LIMIT_DIR_BYTES_MAX + 1 + NS_NAME_BYTES_MAX <= TRASH_PATH_BYTES_MAX,
-               "the trash records the path of every name in a directory");
-_Static_assert(PATH_LIMIT_DIR_DEPTH_MAX <= INBOX_DEPTH_MAX, "the inbox handles every directory");
+static_assert(PATH_LIMIT_DIR_BYTES_MAX + 1 + NS_NAME_BYTES_MAX <= TRASH_PATH_BYTES_MAX,
+              "the trash records the path of every name in a directory");
+static_assert(PATH_LIMIT_DIR_DEPTH_MAX <= INBOX_DEPTH_MAX, "the inbox handles every directory");
 
 struct path_size {
     size_t depth, bytes; /* "a/bc" has 2 and 4 */

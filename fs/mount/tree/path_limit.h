@@ -13,7 +13,6 @@
 #ifndef VS_FS_MOUNT_TREE_PATH_LIMIT_H
 #define VS_FS_MOUNT_TREE_PATH_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef VS_FS_MOUNT_WRITE_EXTENT_SET_H
 #define VS_FS_MOUNT_WRITE_EXTENT_SET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

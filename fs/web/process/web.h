@@ -10,7 +10,6 @@
 #include "common/os/child.h"
 #include "fs/admin/support/command.h"
 #include "fs/web/server.h"
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

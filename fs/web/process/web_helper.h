@@ -9,7 +9,7 @@
 #include "fs/web/sandbox/helper.h"
 
 /* `parent_fd` is that of web_wait_for_end(). Each request gets a thread. */
-_Noreturn void web_helper_main(int socket, const char *mountpoint, int parent_fd);
+[[noreturn]] void web_helper_main(int socket, const char *mountpoint, int parent_fd);
 
 /* Carry out one of the actions (web_actions.c). The caller frees *ret, also after an error. */
 int web_action_run(const char *mountpoint, const struct helper_request *request,

@@ -12,7 +12,6 @@
 #define VS_FS_WEB_SANDBOX_HELPER_H
 
 #include "common/base/buf.h"
-#include <stdbool.h>
 
 #define HELPER_NAME_BYTES         72
 #define HELPER_PAYLOAD_BYTES_MAX  (4u << 20)

@@ -9,7 +9,6 @@
 #ifndef VS_FS_MOUNT_TRASH_KEEPER_YIELD_DEBT_H
 #define VS_FS_MOUNT_TRASH_KEEPER_YIELD_DEBT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Less can be hidden by the headers of new fragments. */

@@ -2,7 +2,6 @@
 #ifndef VS_FS_MOUNT_TRASH_SNAPSHOT_NAMES_H
 #define VS_FS_MOUNT_TRASH_SNAPSHOT_NAMES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SNAPSHOT_DIR_NAME   "snapshots" /* in `.vstack` */

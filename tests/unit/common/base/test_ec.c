@@ -6,7 +6,6 @@
 #include "tests/support/rand_bytes.h"
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,6 @@
 #include "common/base/utf8.h"
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

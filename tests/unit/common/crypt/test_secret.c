@@ -12,7 +12,8 @@
 static void a_hash_depends_on_password_salt_and_cost(void **state)
 {
     struct secret_cost cost = { .log_n = 4, .r = 1, .p = 1 };
-    uint8_t salt[SECRET_SALT_BYTES] = "0123456789abcdef", a[SECRET_BYTES], b[SECRET_BYTES];
+    [[gnu::nonstring]] uint8_t salt[SECRET_SALT_BYTES] = "0123456789abcdef";
+    uint8_t a[SECRET_BYTES], b[SECRET_BYTES];
     char hex[2 * SECRET_BYTES + 1];
 
     (void)state;

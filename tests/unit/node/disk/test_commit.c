@@ -465,7 +465,7 @@ static void child_put_done(struct store_put *p)
 
 /* Put fragments from `first` on and tell each on the pipe, until killed. Every eighth deletes an
  * older one. */
-static _Noreturn void child_main(struct sb_rig *rig, uint64_t first, int fd)
+[[noreturn]] static void child_main(struct sb_rig *rig, uint64_t first, int fd)
 {
     sem_t window;
 

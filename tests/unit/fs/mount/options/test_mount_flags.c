@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-_Static_assert(
+static_assert(
     (int)MOUNT_FLAG_RDONLY == (int)MS_RDONLY && (int)MOUNT_FLAG_NOSUID == (int)MS_NOSUID &&
         (int)MOUNT_FLAG_NODEV == (int)MS_NODEV && (int)MOUNT_FLAG_NOEXEC == (int)MS_NOEXEC &&
         (int)MOUNT_FLAG_SYNC == (int)MS_SYNCHRONOUS && (int)MOUNT_FLAG_REMOUNT == (int)MS_REMOUNT &&
