@@ -130,7 +130,7 @@ static void stage_run(struct model *m, struct worker *w)
 static unsigned batch_run(struct model *m, const struct heal_runs *runs, unsigned threads,
                           double *now_s)
 {
-    const double until_s = *now_s + (double)HEAL_BATCH_NS / (double)VS_NS_PER_S;
+    const double until_s = *now_s + (double)HEAL_BATCH_NS / 1e9;
     struct worker workers[HEAL_THREADS_MAX];
     unsigned next[HEAL_RUNS_MAX] = { 0 }, active = 0, count = 0;
 

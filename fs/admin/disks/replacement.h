@@ -1,6 +1,6 @@
 /* replacement: finds out before a disk is formatted whether it can take the place of a node.
  *
- * The replacement itself checks again, with the real file system. Pure. Threads: any. */
+ * The replacement itself checks again, with the real file system. Threads: any. */
 #ifndef VS_FS_ADMIN_DISKS_REPLACEMENT_H
 #define VS_FS_ADMIN_DISKS_REPLACEMENT_H
 
