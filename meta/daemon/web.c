@@ -156,7 +156,7 @@ static void run_page(struct meta_web *w, char why[VS_WHY_BYTES])
 {
     VS_AUTO_FREE char *line = NULL;
     size_t cap = 0;
-    FILE *said;
+    FILE *said = nullptr;
     int r = start_page(w, &said);
 
     if (r < 0) {
