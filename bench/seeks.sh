@@ -39,7 +39,7 @@ start
 python3 "$ROOT/bench/seeks.py" upload "$MNT" "$STREAMS" "$VIDEO_MIB" "$UPLOADS"
 stop
 
-cc -O2 -D_GNU_SOURCE -shared -fPIC -o "$CASE_DIR/disk.so" "$ROOT/tests/e2e/simulated_disk.c"
+gcc -std=gnu23 -O2 -D_GNU_SOURCE -shared -fPIC -o "$CASE_DIR/disk.so" "$ROOT/tests/e2e/simulated_disk.c"
 export SIMULATED_DISKS=$CASE_DIR/disks
 mkdir "$SIMULATED_DISKS"
 [ -n "${PERCENT_MIN:-}" ] || default_timeouts

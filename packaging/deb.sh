@@ -23,7 +23,7 @@ flags() {
 }
 cppflags=$(flags CPPFLAGS)
 cflags="$(flags CFLAGS) -g0"
-ldflags=$(flags LDFLAGS)
+ldflags="$(flags LDFLAGS) -Wl,--enable-new-dtags" # the default of Debian's linker, but not of all
 mkdir -p $build
 exec {lock}>$build/lock
 flock "$lock" # several tests build the package

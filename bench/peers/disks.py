@@ -222,7 +222,7 @@ def measure(name: str, directory: Path, throttle: tuple[int, int]) -> Figures:
 
 def compare(directory: Path, videos: int, rounds: int, throttle: tuple[int, int]) -> None:
     """Runs inside the namespaces of ISOLATED."""
-    run("cc", "-O2", "-o", directory / "slow_disk", HERE / "../../tests/e2e/slow_disk.c",
+    run("gcc", "-std=gnu23", "-O2", "-o", directory / "slow_disk", HERE / "../../tests/e2e/slow_disk.c",
         *shlex.split(run("pkg-config", "--cflags", "--libs", "fuse3")))
     run("openssl", "rand", "-out", directory / "large", LARGE_MIB * MIB)
     make_video(directory / "video.mp4")

@@ -284,7 +284,7 @@ def main():
     settings.catalog = read_catalog(settings.programs)
     attempts, successes, alarms, count = collections.Counter(), collections.Counter(), [], 0
     with tempfile.TemporaryDirectory() as settings.root, tempfile.NamedTemporaryFile(suffix='.so') as library:
-        subprocess.run(['gcc', '-O2', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library.name,
+        subprocess.run(['gcc', '-std=gnu23', '-O2', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library.name,
                         SYSTEM + '/shifted_clock.c', SYSTEM + '/short_waits.c'], check=True)
         settings.shared_files = {sandbox.PROGRAMS: settings.programs, sandbox.PRELOAD: library.name,
                                  sandbox.S3_SERVER: bucket.SERVER}

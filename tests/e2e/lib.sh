@@ -13,6 +13,7 @@
 # Run one by hand: make test-e2e CASE=word, or bash tests/e2e/cases/word.sh (uses build/release).
 set -Eeuo pipefail
 export LC_ALL=C.UTF-8 TZ=UTC PYTHONDONTWRITEBYTECODE=1
+GCC=$(realpath -qe "$(command -v gcc)" || :) # the one that built the programs, which may not be Debian's
 export PATH="/usr/sbin:/usr/bin:/sbin:/bin:$PATH" # the programs of the packages first
 export VSTACK_TEST_DISKS='' # No command sees a disk of this machine (fs/admin/disks/list.h).
 umask 022
@@ -193,7 +194,9 @@ on_exit() {
 [ -x "$VSTACKFS" ] || fail "$VSTACKFS is not built; run make first"
 [ ! -e "$CASE_DIR" ] || [ -z "$(our_mounts)" ] || fail "an earlier run is still mounted below $CASE_DIR"
 rm -rf --one-file-system "$CASE_DIR"
-mkdir -p "$CASE_DIR" "$MNT" "$WORK"
+mkdir -p "$CASE_DIR/compiler" "$MNT" "$WORK"
+[ -z "$GCC" ] || ln -s "$GCC" "$CASE_DIR/compiler/gcc"
+PATH=$CASE_DIR/compiler:$PATH
 trap on_exit EXIT
 trap 'echo "FAILED: terminated in ${BASH_SOURCE[0]}: $BASH_COMMAND" >&2; exit 143' TERM INT
 export ASAN_OPTIONS="${ASAN_OPTIONS:-}:log_path=$CASE_DIR/sanitizer"

@@ -14,7 +14,8 @@ build_release() {
     git -C "$ROOT" cat-file -e "$1^{commit}" 2>/dev/null || skip "needs the git history with commit $1"
     mkdir -p "$tree" "$CACHE/$1"
     git -C "$ROOT" archive "$1" | tar -x -C "$tree"
-    env -u BUILD -u VARIANT MAKEFLAGS= make -C "$tree" -j"$(nproc)" CFLAGS='-O0 -g0 -w' >"$CASE_DIR/make.log" 2>&1 ||
+    env -u BUILD -u VARIANT MAKEFLAGS= make -C "$tree" -j"$(nproc)" CFLAGS='-O0 -g0 -w -fzero-init-padding-bits=all' \
+        >"$CASE_DIR/make.log" 2>&1 ||
         fail "make of $1: $(tail -n 5 "$CASE_DIR/make.log")"
     cp "$tree"/build/release/{vstack-meta,vstack-node} "$CACHE/$1"
     mv "$tree/build/release/vstackfs" "$CACHE/$1"

@@ -17,7 +17,8 @@ install_program() {
 }
 
 with_faults() {
-    [ -e "$CASE_DIR/faults.so" ] || cc -D_GNU_SOURCE -shared -fPIC -o "$CASE_DIR/faults.so" "$ROOT/tests/e2e/worker_faults.c"
+    [ -e "$CASE_DIR/faults.so" ] ||
+        gcc -std=gnu23 -D_GNU_SOURCE -shared -fPIC -o "$CASE_DIR/faults.so" "$ROOT/tests/e2e/worker_faults.c"
     ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 FAIL_START=$CASE_DIR/fail_start LD_PRELOAD=$CASE_DIR/faults.so "$@"
 }
 

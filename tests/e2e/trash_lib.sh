@@ -24,7 +24,7 @@ trash_is() { # FILTER VALUE
 # The machine has run for RUNNING_HOURS of them.
 set_clock() {
     local s bit
-    [ -e "$WORK/clock.so" ] || cc -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
+    [ -e "$WORK/clock.so" ] || gcc -std=gnu23 -shared -fPIC -o "$WORK/clock.so" "$ROOT/tests/system/shifted_clock.c"
     for s in $(($1 * 3600)) 0 $((${2:-0} * 3600)); do
         for bit in {0..56..8}; do printf %b "$(printf '\\x%02x' $((s >> bit & 255)))"; done
     done >"$WORK/shift"

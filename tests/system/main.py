@@ -222,8 +222,8 @@ def main():
     sys.stdout.reconfigure(line_buffering=True)
     with tempfile.NamedTemporaryFile(suffix='.so') as library:
         settings.clock_library = library.name
-        subprocess.run(['gcc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library.name, HERE + '/shifted_clock.c'],
-                       check=True)
+        subprocess.run(['gcc', '-std=gnu23', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library.name,
+                        HERE + '/shifted_clock.c'], check=True)
         if settings.steps:
             steps = [(name, int(seed)) for name, seed in (step.split(':') for step in settings.steps)]
             return 0 if all(test(settings, mode, 'replay', steps) for mode in settings.modes) else 1

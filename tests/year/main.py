@@ -108,7 +108,7 @@ def main():
     with tempfile.TemporaryDirectory() as root, tempfile.TemporaryDirectory() as work:
         settings.videos = {'full': make_video(work + '/full.mkv', 4, 200000),
                            'short': make_video(work + '/short.mkv', 1, 900000)}
-        subprocess.run(['gcc', '-O2', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', work + '/clock.so',
+        subprocess.run(['gcc', '-std=gnu23', '-O2', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', work + '/clock.so',
                         SYSTEM + '/shifted_clock.c', SYSTEM + '/short_waits.c'], check=True)
         shared_files = {sandbox.PROGRAMS: settings.programs, sandbox.PRELOAD: work + '/clock.so'}
         for seed, record, seconds in run_seeds(settings, root, shared_files):

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/../lib.sh"
 need_root "the server of the unit is root"
 
-"${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o "$WORK/probe.so" "$ROOT/tests/e2e/confinement_probe.c"
+gcc -std=gnu23 -D_GNU_SOURCE -shared -fPIC -o "$WORK/probe.so" "$ROOT/tests/e2e/confinement_probe.c"
 echo 'open sesame, please' >"$WORK/key"
 chmod 600 "$WORK/key"
 vs_mount --encrypt --key-file "$WORK/key"
