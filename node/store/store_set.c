@@ -55,12 +55,19 @@ void store_set_free_paths(struct store_set *set)
     }
 }
 
-struct chunk_store *store_set_get(struct store_set *set, uint32_t node)
+unsigned store_set_index(const struct store_set *set, uint32_t node)
 {
     for (unsigned i = 0; i < set->count; i++)
         if (set->entries[i].node == node)
-            return atomic_load(&set->entries[i].store);
-    return NULL;
+            return i;
+    return STORE_SET_MAX;
+}
+
+struct chunk_store *store_set_get(struct store_set *set, uint32_t node)
+{
+    const unsigned i = store_set_index(set, node);
+
+    return i < STORE_SET_MAX ? atomic_load(&set->entries[i].store) : nullptr;
 }
 
 static void entry_set_disk(struct store_set *set, unsigned i, const struct store_health *h)

@@ -86,6 +86,8 @@ static inline bool store_set_counts(const struct store_set *set, unsigned i, enu
 
 /* Return the store of a node, or NULL when the node is unknown or could not be opened. */
 struct chunk_store *store_set_get(struct store_set *set, uint32_t node);
+/* Return the entry of a node, or STORE_SET_MAX. */
+unsigned store_set_index(const struct store_set *set, uint32_t node);
 
 /* Copy the directory or URL of entry `i` to `path`, for messages; "" when unknown. Returns
  * `path`. */

@@ -12,14 +12,9 @@
 
 unsigned fetch_entry(const struct chunk_fetch *f, unsigned fragment)
 {
-    const struct store_set *set = f->env->stores;
-
     if (!place_frag_has_checksums(&f->place.frag[fragment]))
         return STORE_SET_MAX;
-    for (unsigned i = 0; i < set->count; i++)
-        if (set->entries[i].node == f->place.frag[fragment].node)
-            return i;
-    return STORE_SET_MAX;
+    return store_set_index(f->env->stores, f->place.frag[fragment].node);
 }
 
 void fetch_part_free(struct fetch_part *p)

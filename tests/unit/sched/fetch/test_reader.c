@@ -15,6 +15,8 @@
 
 #include <cmocka.h>
 
+#define PIECE 65536
+
 /* ---- reading ---- */
 
 struct read_wait {
@@ -322,6 +324,45 @@ static void a_range_that_was_fetched_with_a_read_is_kept(void **state)
     chunk_rig_down(f, 0);
 }
 
+/* Read a chunk in pieces from `offset` on, and return the bytes that the stores have sent. */
+static uint64_t read_in_pieces(struct chunk_rig *f, unsigned c, uint32_t offset, bool goes_on)
+{
+    struct chunk_reader_stats before, after;
+
+    chunk_rig_fresh_reader(f);
+    assert_int_equal(read_check(f, c, 0, 1, false), 0); /* loads the placement */
+    chunk_reader_get_stats(f->reader, &before);
+    for (; offset < f->at[c].chunk.bytes; offset += PIECE) {
+        struct read_wait w = { .read = { .chunk = f->at[c].chunk,
+                                         .offset = offset,
+                                         .bytes = PIECE,
+                                         .goes_on = goes_on,
+                                         .done = read_done },
+                               .waiter = WAITER_INIT };
+
+        if (chunk_read_start(f->reader, &w.read) == 0)
+            waiter_wait(&w.waiter);
+        assert_int_equal(w.read.status, 0);
+        assert_memory_equal(w.read.data, f->at[c].bytes + offset, PIECE);
+        chunk_read_put(&w.read);
+    }
+    chunk_reader_get_stats(f->reader, &after);
+    return after.bytes_from_stores - before.bytes_from_stores;
+}
+
+static void a_degraded_chunk_is_fetched_once_for_a_reader_that_goes_on(void **state)
+{
+    struct chunk_rig *f = *state;
+    const unsigned c = chunk_rig_write(f, 12 * PIECE, rs32);
+
+    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, true), 10 * PIECE);
+    chunk_rig_down(f, 1u << ((c + 1) % CHUNK_RIG_STORES)); /* has the pieces 4 to 7 */
+    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, false), (10 + 4 * 2) * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, true), 12 * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 7 * PIECE, true), (5 + 2) * PIECE);
+    chunk_rig_down(f, 0);
+}
+
 /* The kernel's requests overtake each other: the earlier one must not fetch all once more. */
 static void a_read_before_a_kept_range_fetches_only_itself(void **state)
 {
@@ -537,6 +578,7 @@ int main(void)
         CHUNK_TEST(what_was_prefetched_is_answered_from_the_cache),
         CHUNK_TEST(a_prefetch_that_fails_says_nothing),
         CHUNK_TEST(a_range_that_was_fetched_with_a_read_is_kept),
+        CHUNK_TEST(a_degraded_chunk_is_fetched_once_for_a_reader_that_goes_on),
         CHUNK_TEST(a_read_before_a_kept_range_fetches_only_itself),
         CHUNK_TEST(small_parts_of_a_chunk_are_kept_beside_each_other),
         CHUNK_TEST(a_chunk_that_a_reader_has_begun_is_not_prefetched),

@@ -86,6 +86,20 @@ static void what_opening_a_film_takes_is_a_scan(void **state)
     assert_int_equal(read_pattern_kind(&p), READ_COPY);
 }
 
+static void a_starting_player_goes_on_but_a_probe_and_random_reads_do_not(void **state)
+{
+    struct read_pattern probe = { 0 }, large = { 0 }, copy = { 0 };
+
+    (void)state;
+    read_run(&probe, 0, MIB, 128 * KIB, 500 * MIB, 0);
+    assert_false(read_pattern_goes_on(&probe, true));
+    read_run(&large, 100 * MIB, MIB, MIB, 500 * MIB, 0);
+    assert_true(read_pattern_goes_on(&large, true));
+    assert_false(read_pattern_goes_on(&large, false));
+    read_run(&copy, 0, 100 * MIB, 128 * KIB, 500 * MIB, 0);
+    assert_true(read_pattern_goes_on(&copy, false));
+}
+
 static void full_speed_in_order_is_a_copy(void **state)
 {
     struct read_pattern p = { 0 };
@@ -287,6 +301,7 @@ int main(void)
         cmocka_unit_test(tiny_reads_near_each_other_are_random),
         cmocka_unit_test(a_probe_that_reads_head_and_tail_is_a_scan),
         cmocka_unit_test(what_opening_a_film_takes_is_a_scan),
+        cmocka_unit_test(a_starting_player_goes_on_but_a_probe_and_random_reads_do_not),
         cmocka_unit_test(full_speed_in_order_is_a_copy),
         cmocka_unit_test(slightly_out_of_order_is_in_order),
         cmocka_unit_test(a_player_that_fills_its_buffer_first_is_playback_soon_after),
