@@ -23,13 +23,19 @@ await "$PATIENCE_S" cl_kernel_caches "$other" "$OTHER/file"
 equal "size on the other mount" "$(stat -c %s "$OTHER/file")" 4
 cl_signal_metas STOP 1
 sleep 1.1
+# The stat is not awaited: a late notice of the change can have taken the earlier response away, and then it needs the metadata.
 kernel_asks_mount() {
-    ! stat_without_mount "$other" "$OTHER/file"
+    local worker early
+    worker=$(vs_worker_pid "$other")
+    send_signal STOP "$worker"
+    stat -c %s "$OTHER/file" &>"$WORK/size" &
+    sleep 0.5
+    early=$(cat "$WORK/size")
+    send_signal CONT "$worker"
+    [ -z "$early" ]
 }
 timely kernel_asks_mount
 await "$PATIENCE_S" kernel_asks_mount
-stat -c %s "$OTHER/file" >"$WORK/size" &
-asker=$!
 cl_signal_metas CONT 1
-wait "$asker"
+await "$PATIENCE_S" test -s "$WORK/size"
 equal "size when they go on" "$(cat "$WORK/size")" 4
