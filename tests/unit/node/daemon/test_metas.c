@@ -193,7 +193,7 @@ static void list(const char *url, char text[1024], unsigned epoch)
 static void a_newcomer_is_told_and_who_was_replaced_is_not_also_after_a_start(void **state)
 {
     struct fixture *f = *state;
-    char newer[1024], older[1024];
+    static char newer[1024], older[1024]; /* The replicas serve them until the teardown. */
     unsigned beats;
 
     list(http_script_origin(f->replicas[1].script), newer, 3);
