@@ -16,6 +16,7 @@ import base64
 import json
 import os
 import shutil
+import socket
 import subprocess
 import tempfile
 import time
@@ -40,12 +41,17 @@ class Browser:
     def __init__(self, width=1280, height=900, dark=False, arguments=()):
         self.log, self.session = [], None
         self.profile = tempfile.mkdtemp(prefix="browser-")
+        # chromedriver needs one number for IPv6 and IPv4, and exits if the one that it has drawn is taken in the other.
+        reserved = socket.socket()
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
         self.driver = subprocess.Popen(
-            ["chromedriver", "--port=0"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+            ["chromedriver", f"--port={reserved.getsockname()[1]}"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
             text=True, env={**os.environ, "HOME": self.profile, "TMPDIR": self.profile})
         try:
-            port = next(int(line.split()[-1].rstrip(".")) for line in self.driver.stdout
-                        if "successfully on port" in line)
+            with reserved:
+                port = next(int(line.split()[-1].rstrip(".")) for line in self.driver.stdout
+                            if "successfully on port" in line)
             self.base = f"http://127.0.0.1:{port}/session"
             options = {
                 "binary": shutil.which("chromium"),

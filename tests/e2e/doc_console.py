@@ -124,7 +124,9 @@ def run(command):
         if line.startswith(END):
             code = int(line[len(END):])
             break
-        said.append(line.rstrip("\r"))
+        # A machine's own service takes the same lock now and then, so any command may have to wait for it.
+        if not line.startswith("Waiting for another vstackfs command on this machine"):
+            said.append(line.rstrip("\r"))
     said = said[:-1]  # the echo before the end
     return code, "".join(line + "\n" for line in said)
 
