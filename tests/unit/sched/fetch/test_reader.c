@@ -324,15 +324,16 @@ static void a_range_that_was_fetched_with_a_read_is_kept(void **state)
     chunk_rig_down(f, 0);
 }
 
-/* Read a chunk in pieces from `offset` on, and return the bytes that the stores have sent. */
-static uint64_t read_in_pieces(struct chunk_rig *f, unsigned c, uint32_t offset, bool goes_on)
+/* Read pieces [first, end) of a chunk, and return the bytes that the stores have sent. */
+static uint64_t read_in_pieces(struct chunk_rig *f, unsigned c, uint32_t first, uint32_t end,
+                               bool goes_on)
 {
     struct chunk_reader_stats before, after;
 
     chunk_rig_fresh_reader(f);
     assert_int_equal(read_check(f, c, 0, 1, false), 0); /* loads the placement */
     chunk_reader_get_stats(f->reader, &before);
-    for (; offset < f->at[c].chunk.bytes; offset += PIECE) {
+    for (uint32_t offset = first * PIECE; offset < end * PIECE; offset += PIECE) {
         struct read_wait w = { .read = { .chunk = f->at[c].chunk,
                                          .offset = offset,
                                          .bytes = PIECE,
@@ -355,11 +356,13 @@ static void a_degraded_chunk_is_fetched_once_for_a_reader_that_goes_on(void **st
     struct chunk_rig *f = *state;
     const unsigned c = chunk_rig_write(f, 12 * PIECE, rs32);
 
-    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, true), 10 * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 2, 12, true), 10 * PIECE);
     chunk_rig_down(f, 1u << ((c + 1) % CHUNK_RIG_STORES)); /* has the pieces 4 to 7 */
-    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, false), (10 + 4 * 2) * PIECE);
-    assert_int_equal(read_in_pieces(f, c, 2 * PIECE, true), 12 * PIECE);
-    assert_int_equal(read_in_pieces(f, c, 7 * PIECE, true), (5 + 2) * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 2, 12, false), (10 + 4 * 2) * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 2, 12, true), 12 * PIECE);
+    assert_int_equal(read_in_pieces(f, c, 7, 12, true), (5 + 2) * PIECE);
+    chunk_rig_down(f, 31u & ~(1u << c % CHUNK_RIG_STORES)); /* Only the pieces 0 to 3 are left. */
+    assert_int_equal(read_in_pieces(f, c, 0, 4, true), 4 * PIECE);
     chunk_rig_down(f, 0);
 }
 
