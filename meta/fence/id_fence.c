@@ -48,7 +48,7 @@ static void round_run(struct id_fence *f)
 struct held_request {
     struct vs_job job;
     struct id_fence *fence;
-    uint64_t rounds; /* that had begun when it arrived */
+    uint64_t rounds, bucket_checks; /* that had begun when it arrived */
     struct chunk_store *store;
     struct store_put *put; /* one of these two is set */
     struct store_del *del;
@@ -66,18 +66,35 @@ static bool store_gate_is_open(struct store_gate *gate, struct chunk_store *stor
     return id_fence_allows_repair(f);
 }
 
+static bool is_bucket(struct chunk_store *store)
+{
+    struct store_health health;
+
+    chunk_store_health(store, &health);
+    return health.place == VS_PLACE_BUCKET;
+}
+
+/* A disk is locked while it is open, but another machine can take a bucket over at any time. */
+static bool store_gate_admits_del(struct store_gate *gate, struct chunk_store *store)
+{
+    return !is_bucket(store) && store_gate_is_open(gate, store);
+}
+
 /* Returns 0 if the request may go to its store, or its error. */
 static int held_request_admit(const struct held_request *h)
 {
     struct id_fence *f = h->fence;
-    const bool has_had_round = f->rounds > h->rounds;
+    const bool may_need_round = f->rounds == h->rounds && f->status != ID_FENCE_REJECTED;
 
     if (f->is_stopped)
         return -ECANCELED;
-    if (!has_had_round && f->status != ID_FENCE_REJECTED)
+    if (may_need_round && !store_gate_is_open(&f->store_gate, h->store))
         round_run(f);
-    if (store_gate_is_open(&f->store_gate, h->store))
+    if (store_gate_is_open(&f->store_gate, h->store)) {
+        if (h->del != NULL && is_bucket(h->store))
+            return id_fence_check_bucket(f, h->store, h->bucket_checks);
         return 0;
+    }
     if (id_fence_allows_repair(f)) /* Only the check of this store has failed. */
         return -VS_EDOWN;
     return -EROFS;
@@ -115,6 +132,7 @@ static bool request_hold(struct id_fence *f, struct held_request request)
     *h = request;
     h->fence = f;
     h->rounds = f->rounds;
+    h->bucket_checks = f->bucket_checks;
     vs_exec_run(f->requests, &h->job, held_request_job);
     return true;
 }
@@ -292,7 +310,8 @@ int id_fence_start(struct id_fence **ret, const struct id_fence_config *config)
         return -ENOMEM;
     f->config = *config;
     f->status = ID_FENCE_WAITING;
-    f->store_gate = (struct store_gate){ .is_open = store_gate_is_open,
+    f->store_gate = (struct store_gate){ .admits_put = store_gate_is_open,
+                                         .admits_del = store_gate_admits_del,
                                          .hold_put = store_gate_hold_put,
                                          .hold_del = store_gate_hold_del };
     f->meta_gate = (struct meta_gate){ .is_open = meta_gate_is_open, .hold = meta_gate_hold };

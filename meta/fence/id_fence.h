@@ -6,7 +6,7 @@
  * Happy path: id_fence_start() checks the nodes that are up, and finds the metadata's snapshot on
  * one of them. The gates are open from then on. A node that opens later, or again, is checked
  * before its first put or delete, which waits for that. Rebuilt metadata is raised before the first
- * change by a user.
+ * change by a user. A bucket is checked again before each batch of deletes.
  * Failure modes: a refused change ends with -EROFS, a refused put or delete with -VS_EDOWN or
  * -EROFS. Reads are never refused.
  *

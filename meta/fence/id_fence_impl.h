@@ -5,6 +5,12 @@
 #include "meta/fence/id_fence.h"
 #include "node/store/store_gate.h"
 
+/* The last search of a bucket for a takeover. */
+struct bucket_check {
+    uint64_t number; /* `bucket_checks` after it has begun; 0: there was none */
+    int status;      /* result of id_fence_check_bucket() */
+};
+
 struct id_fence {
     struct id_fence_config config;
     struct store_gate store_gate;
@@ -13,7 +19,7 @@ struct id_fence {
     struct vs_exec *searches; /* searches the nodes of a round in parallel */
     struct vs_job poll;
     _Atomic bool is_poll_queued;
-    _Atomic uint64_t rounds; /* number of rounds that have begun */
+    _Atomic uint64_t rounds, bucket_checks; /* how many have begun */
 
     /* Only a round changes the fields from here on. */
     _Atomic enum id_fence_status status;
@@ -27,6 +33,7 @@ struct id_fence {
 
     /* Only the thread of `requests` uses the fields from here on. */
     struct node_set raised; /* entries whose version needs no raise since their last check */
+    struct bucket_check bucket_check[STORE_SET_MAX]; /* by entry */
     bool has_witness;
     bool has_change; /* A user has asked for a change, so rebuilt metadata must be raised. */
     bool has_logged_wait, has_logged_foreign;
@@ -39,5 +46,9 @@ struct id_fence {
 bool id_fence_is_checked(struct chunk_store *store, const struct store_health *health);
 /* Check the nodes that are due, and bring `status` and the metadata's record up to date. */
 void id_fence_round(struct id_fence *f);
+/* Find out whether other metadata has taken the bucket over, by a search that begins after
+ * `bucket_checks` had the value `since`. 0: none has; -EROFS: the metadata is rejected now;
+ * -VS_EDOWN: the search has failed. */
+int id_fence_check_bucket(struct id_fence *f, struct chunk_store *store, uint64_t since);
 
 #endif

@@ -487,3 +487,41 @@ void id_fence_round(struct id_fence *f)
     if (f->status == ID_FENCE_OPEN)
         nodes_raise_version(f);
 }
+
+/* ---- the takeover of a bucket ---- */
+
+static int bucket_search(struct id_fence *f, unsigned entry, struct chunk_store *store)
+{
+    struct node_search n = { .fence = f, .store = store };
+    struct fence_state state;
+
+    if (fence_client_read(f->config.meta, &state) < 0)
+        return -VS_EDOWN;
+    /* A takeover begins with a raise, which is far beyond what this metadata reserves meanwhile. */
+    n.search.limit = fence_limit(&state) + FENCE_SEARCH_STEP;
+    if (f->config.is_sole_replica && state.mode == FENCE_ARMED)
+        (void)fence_client_snapshot(f->config.meta, &n.search.snapshot); /* It saves requests. */
+    if (node_check(&n) < 0)
+        return -VS_EDOWN;
+    if (n.finding != FENCE_OLD)
+        return 0;
+    note_rejected(f, f->config.stores->entries[entry].name);
+    settle_rejected(f, &state);
+    return -EROFS;
+}
+
+int id_fence_check_bucket(struct id_fence *f, struct chunk_store *store, uint64_t since)
+{
+    for (unsigned i = 0; i < f->config.stores->count; i++) {
+        struct bucket_check *last = &f->bucket_check[i];
+
+        if (atomic_load(&f->config.stores->entries[i].store) != store)
+            continue;
+        if (last->number <= since) {
+            last->number = ++f->bucket_checks;
+            last->status = bucket_search(f, i, store);
+        }
+        return last->status;
+    }
+    return -VS_EDOWN; /* The store has been replaced. */
+}

@@ -17,16 +17,11 @@
 
 #include <string.h>
 
-static bool is_gate_open(struct chunk_store *s)
-{
-    return s->gate == NULL || s->gate->is_open(s->gate, s);
-}
-
 void chunk_store_put(struct chunk_store *s, struct store_put *p)
 {
     VS_ASSERT(p->done != NULL && p->note != NULL && (p->data != NULL || p->bytes == 0));
     p->existed = false;
-    if (is_gate_open(s))
+    if (s->gate == NULL || s->gate->admits_put(s->gate, s))
         s->ops->put(s, p);
     else
         s->gate->hold_put(s->gate, s, p);
@@ -41,7 +36,7 @@ void chunk_store_get(struct chunk_store *s, struct store_get *g)
 void chunk_store_del(struct chunk_store *s, struct store_del *d)
 {
     VS_ASSERT(d->done != NULL);
-    if (is_gate_open(s))
+    if (s->gate == NULL || s->gate->admits_del(s->gate, s))
         s->ops->del(s, d);
     else
         s->gate->hold_del(s->gate, s, d);

@@ -8,10 +8,11 @@
 #include "node/store/chunk_store.h"
 
 struct store_gate {
-    /* Return whether the request may go to the store now. This must not wait. */
-    bool (*is_open)(struct store_gate *gate, struct chunk_store *store);
-    /* Take over a request for which the gate was not open. Later the gate passes it to store->ops,
-     * or ends it with an error. */
+    /* Return whether the request may go to the store now. These must not wait. */
+    bool (*admits_put)(struct store_gate *gate, struct chunk_store *store);
+    bool (*admits_del)(struct store_gate *gate, struct chunk_store *store);
+    /* Take over a request that was not admitted. Later the gate passes it to store->ops, or ends it
+     * with an error. */
     void (*hold_put)(struct store_gate *gate, struct chunk_store *store, struct store_put *p);
     void (*hold_del)(struct store_gate *gate, struct chunk_store *store, struct store_del *d);
 };
