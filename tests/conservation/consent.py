@@ -31,7 +31,7 @@ def intent_of(scene, call):
         since = scene.host.now() - age_s - UNDO_SLACK_S if is_exact else -math.inf
         return Intent([Location(store, '') for store in stores], newer_than=since)
     if call.name == 'inbox cancel':
-        return Intent([Location(store, 'inbox') for store in stores], is_final=True)
+        return Intent([Location(store, 'inbox') for store in stores])
     if call.name == 'mirror':
         return Intent(mirror=mirror_of(scene, call))
     return Intent()

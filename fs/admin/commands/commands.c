@@ -67,7 +67,7 @@ const struct cli_command cli_commands[] = {
       "Moves a waiting file into the library as it is.",
       "vstackfs inbox publish wedding.mkv" },
     { "inbox cancel", "NAME", cli_inbox_change, "--mount", "discard a file",
-      "Deletes a file from the inbox.",
+      "Moves a waiting file from the inbox to the trash.",
       "vstackfs inbox cancel wedding.mkv" },
     { "wait", "FILE", cli_wait, "--progress", "wait until a file is stored durably",
       "Succeeds when all of FILE is durable, and fails if it cannot be stored.",

@@ -194,7 +194,7 @@ int inbox_alias_drop(struct vsfs *fs, uint64_t parent, const char *name, size_t 
 struct vs_json *inbox_list(struct vsfs *fs);
 /* Publish a file now, whatever its name or state. `path` is relative to the inbox. (waits) */
 int inbox_publish(struct vsfs *fs, const char *path);
-/* Delete a file, without the trash. (waits) */
+/* Move a file to the trash, or delete it if the trash does not keep it. (waits) */
 int inbox_cancel(struct vsfs *fs, const char *path);
 
 #endif

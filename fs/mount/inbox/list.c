@@ -389,7 +389,5 @@ int inbox_cancel(struct vsfs *fs, const char *path)
     struct inbox_name at;
     int r = path_find(fs, path, &at);
 
-    if (r == 0) /* An alias does not count, because its file would stay published. */
-        r = names_unlink(fs, at.dir, at.text, at.len);
-    return r < 0 ? r : inbox_unlinked(fs, at, 0);
+    return r < 0 ? r : inbox_discard(fs, at);
 }

@@ -9,6 +9,7 @@
 #include "meta/names/publish_flags.h"
 #include <errno.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 bool inbox_name_equal(const struct inbox_name *a, const struct inbox_name *b)
 {
@@ -296,6 +297,23 @@ int inbox_remove(struct vsfs *fs, const struct names_caller *who, pid_t pid, uin
         r = names_unlink(fs, parent, name, len);
     if (r == -ENOENT)
         return refuse_published(fs, at, intent);
+    return r < 0 ? r : inbox_unlinked(fs, at, 0);
+}
+
+int inbox_discard(struct vsfs *fs, struct inbox_name at)
+{
+    struct names_found found;
+    int r = names_find(fs, at.dir, at.text, at.len, &found);
+
+    if (r < 0)
+        return r;
+    names_found_close(fs, &found);
+    r = withdraw_found(fs, &found, at, getuid(), INBOX_INTENT_DELETE);
+    if (r == INBOX_HAS_LEFT) /* An alias does not count, because its file stays published. */
+        return -ENOENT;
+    /* Unlike rm, this command names one file, so it deletes even where no trash keeps that. */
+    if (r == INBOX_MAY_BE_DELETED || r == -EPERM)
+        r = names_unlink(fs, at.dir, at.text, at.len);
     return r < 0 ? r : inbox_unlinked(fs, at, 0);
 }
 

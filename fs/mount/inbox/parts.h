@@ -28,6 +28,8 @@ bool inbox_name_stays(struct inbox_name at);
 int inbox_rename_stored(struct vsfs *fs, struct inbox_name at, struct inbox_name to);
 /* Finish an unlink with the result `r`, and return the final one. (waits) */
 int inbox_unlinked(struct vsfs *fs, struct inbox_name at, int r);
+/* inbox_cancel() of this name. (waits) */
+int inbox_discard(struct vsfs *fs, struct inbox_name at);
 
 /* ---- functions of fs/mount/inbox/inbox.c ---- */
 /* close() of this file has stored it. From now on a lookup at its place in the tree waits until it

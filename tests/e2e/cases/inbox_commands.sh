@@ -25,6 +25,27 @@ refute vs inbox publish nothing.part --mount "$MNT"
 refute vs inbox cancel nothing.part --mount "$MNT"
 refute vs inbox frobnicate --mount "$MNT"
 
+# A cancelled file may be the last copy, so the trash keeps it.
+head -c 100000 "$(make_video mkv small)" >"$WORK/cut.mkv"
+put_cut() {
+    cp "$WORK/cut.mkv" "$MNT/inbox/$1"
+    await "$PATIENCE_S" listed "$1: looks unfinished"
+}
+put_cut cut.mkv
+vs inbox cancel cut.mkv --mount "$MNT"
+await "$PATIENCE_S" absent "$MNT/inbox/cut.mkv"
+absent "$MNT/cut.mkv"
+vs trash restore "$MNT/cut.mkv"
+same "$WORK/cut.mkv" "$MNT/cut.mkv"
+refute vs inbox cancel cut.mkv --mount "$MNT"
+same "$WORK/cut.mkv" "$MNT/cut.mkv"
+mkdir "$MNT/scratch" "$MNT/inbox/scratch"
+vs trash policy "$MNT/scratch" off
+put_cut scratch/cut.mkv
+vs inbox cancel scratch/cut.mkv --mount "$MNT"
+await "$PATIENCE_S" absent "$MNT/inbox/scratch/cut.mkv"
+absent "$MNT/scratch/cut.mkv"
+
 # After a crash a file is published if a close followed its last write: one whose close had returned is
 # there; one that was only synced stays, as interrupted.
 exec {closed}>"$MNT/inbox/closed.mkv"
