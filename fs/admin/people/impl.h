@@ -32,6 +32,10 @@ bool shares_find_name(const struct household *h, uint64_t folder, char ret[SHARE
 /* Returns 1 if Samba's configuration has to change, 0 if not, or an error. */
 int shares_differ(struct household *h);
 int shares_save(struct household *h);
+/* Returns 1 and the name of one of the owner's shares that admits people, 0, or an error. */
+int shares_find_unrestricted(struct household *h, char ret[SHARE_NAME_BYTES]);
+#define SHARES_RESTRICT_ADVICE                                                                     \
+    "add the line 'invalid users = @" MACHINE_PEOPLE_GROUP "' to that section of " SAMBA_CONF
 
 /* ---- closed_folders.c ---- */
 

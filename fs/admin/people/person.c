@@ -131,6 +131,24 @@ static int check_known(struct household *h, const struct person_request *request
     return 0;
 }
 
+/* A Samba account opens every share that does not say whom it admits. */
+static int check_other_shares(struct household *h, const struct person_request *request)
+{
+    const bool sets_password = request->action == PERSON_ADD || request->password != NULL;
+    char share[SHARE_NAME_BYTES];
+    int r;
+
+    if (!sets_password || samba_has_account(request->name))
+        return 0;
+    r = shares_find_unrestricted(h, share);
+    if (r <= 0)
+        return r;
+    return household_fail(
+        h,
+        "%s could open your Samba share [%s], which admits every account; " SHARES_RESTRICT_ADVICE,
+        request->name, share);
+}
+
 int person_check(struct household *h, const struct person_request *request)
 {
     const char *name = request->name;
@@ -155,6 +173,8 @@ int person_check(struct household *h, const struct person_request *request)
         samba_has_account(name))
         return household_fail(h, "Samba has an account %s of another user; choose another name",
                               name);
+    if (check_other_shares(h, request) < 0)
+        return -EINVAL;
     if (request->action == PERSON_ADD)
         return check_addition(h, request, &a, &web);
     return check_known(h, request, &a, &web);

@@ -122,6 +122,17 @@ static void compare_person(struct household *h, const char *name, void *arg,
     fn(arg, what, fix);
 }
 
+static void compare_other_shares(struct household *h, void *arg, household_difference_fn *fn)
+{
+    char share[SHARE_NAME_BYTES], what[VS_WHY_BYTES];
+
+    if (shares_find_unrestricted(h, share) <= 0)
+        return;
+    snprintf(what, sizeof(what), "people can open your Samba share [%s]; " SHARES_RESTRICT_ADVICE,
+             share);
+    fn(arg, what, "sudoedit " SAMBA_CONF);
+}
+
 void household_compare(struct household *h, void *arg, household_difference_fn *fn)
 {
     struct vs_json *names = list_names(h);
@@ -129,6 +140,8 @@ void household_compare(struct household *h, void *arg, household_difference_fn *
 
     FOR_EACH_NAME (name, names)
         compare_person(h, vs_json_text(name), arg, fn);
+    if (vs_json_first(names) != NULL)
+        compare_other_shares(h, arg, fn);
     vs_json_free(names);
     differs = shares_differ(h);
     if (differs < 0)

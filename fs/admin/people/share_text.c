@@ -11,6 +11,7 @@
 #define PUNCTUATION    "-_.()&'!"
 #define PRINTABLE_MIN  0xa1 /* after the controls and the no-break space of Latin-1 */
 #define RESERVED       "[global]\n[globals]\n[homes]\n[printers]\n"
+#define WITHOUT_FILES  "[global]\n[print$]\n[IPC$]\n" /* of the owner */
 #define PATH_SETTING   "]\n    path = "
 
 void share_print(const struct share *share, FILE *out)
@@ -132,6 +133,67 @@ bool share_name_find(const char *text, const char *path, char ret[SHARE_NAME_BYT
             return false;
         snprintf(ret, SHARE_NAME_BYTES, "%.*s", (int)(end - start - 1), start + 1);
         return true;
+    }
+    return false;
+}
+
+/* ---- the owner's shares ---- */
+
+/* Return the value of a setting, which ends at a newline, or NULL. testparm prints "\tKEY = ". */
+static const char *section_value(const char *section, const char *key)
+{
+    const size_t key_len = strlen(key);
+
+    for (const char *end = strchr(section, '\n'); end != NULL; end = strchr(end + 1, '\n')) {
+        const char *line = end + 1;
+
+        if (line[0] == '[')
+            break;
+        if (line[0] != '\t' || strncmp(line + 1, key, key_len) != 0)
+            continue;
+        if (strncmp(line + 1 + key_len, " = ", 3) == 0)
+            return line + 1 + key_len + 3;
+    }
+    return NULL;
+}
+
+/* testparm prints a share's setting only if it differs from that of [global]. */
+static const char *share_value(const char *config, const char *section, const char *key)
+{
+    const char *global = strstr(config, "[global]\n"), *value = section_value(section, key);
+
+    if (value == NULL && global != NULL)
+        value = section_value(global, key);
+    return value != NULL ? value : "";
+}
+
+static bool value_has(const char *value, const char *word)
+{
+    return memmem(value, strcspn(value, "\n"), word, strlen(word)) != NULL;
+}
+
+static bool is_unrestricted(const char *config, const char *section)
+{
+    const bool names_users = strcspn(share_value(config, section, "valid users"), "\n") > 0;
+    const bool is_off = value_has(share_value(config, section, "available"), "No");
+    const bool is_printer = value_has(share_value(config, section, "printable"), "Yes");
+    const bool is_public = value_has(share_value(config, section, "guest ok"), "Yes");
+
+    if (is_off || is_printer || is_public)
+        return false;
+    return !names_users &&
+           !value_has(share_value(config, section, "invalid users"), MACHINE_PEOPLE_GROUP);
+}
+
+bool share_find_unrestricted(const char *config, char ret[SHARE_NAME_BYTES])
+{
+    for (const char *line = config; *line != '\0'; line += strspn(line, "\n")) {
+        if (line[0] == '[') {
+            snprintf(ret, SHARE_NAME_BYTES, "%.*s", (int)strcspn(line + 1, "]\n"), line + 1);
+            if (!has_section(WITHOUT_FILES, ret) && is_unrestricted(config, line))
+                return true;
+        }
+        line += strcspn(line, "\n");
     }
     return false;
 }

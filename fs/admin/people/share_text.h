@@ -26,5 +26,8 @@ void share_print(const struct share *share, FILE *out);
 void share_name_choose(const char *folder, const char *taken, char ret[SHARE_NAME_BYTES]);
 /* Find the name of the share that share_print() has written into `text` for this path. */
 bool share_name_find(const char *text, const char *path, char ret[SHARE_NAME_BYTES]);
+/* Find a share that admits every Samba account, people included, but no guest. `config` is the
+ * output of `testparm -s`. */
+bool share_find_unrestricted(const char *config, char ret[SHARE_NAME_BYTES]);
 
 #endif

@@ -2,6 +2,7 @@
  * its folder, so it follows a rename. It keeps its name then, because computers have mapped it. */
 #include "common/base/cleanup.h"
 #include "common/os/text_file.h"
+#include "fs/admin/host/machine_record.h"
 #include "fs/admin/host/program.h"
 #include "fs/admin/host/samba.h"
 #include "fs/admin/host/units.h"
@@ -13,6 +14,13 @@
 #define HEADING         "# vstackfs user rewrites this file from the grants; do not edit it.\n"
 #define TOP_NAME        "Library"
 #define NAME_LIST_BYTES (USERS_MAX * GRANT_NAME_BYTES + 1)
+
+/* Samba would accept a person's new password while the former one still opens the web interface.
+ * It runs this check for each change over the network, but not for those of `vstackfs user`. */
+#define PASSWORD_CHECK_KEY "check password script"
+#define PASSWORD_CHECK_TEXT                                                                        \
+    "[global]\n    " PASSWORD_CHECK_KEY " = cat >/dev/null; "                                      \
+    "! id -Gn \"$SAMBA_CPS_ACCOUNT_NAME\" | grep -qw " MACHINE_PEOPLE_GROUP "\n"
 
 /* Returns NULL if there is none. */
 static char *load_file(void)
@@ -97,6 +105,15 @@ static void print_taken_names(const struct household *h, char *config, const cha
             fprintf(out, "[%s]\n", name);
 }
 
+static bool owner_checks_passwords(void)
+{
+    VS_AUTO_FREE char *text = NULL;
+    size_t len;
+
+    return text_file_load(SAMBA_CONF, MACHINE_FILE_BYTES_MAX, &text, &len) == 0 &&
+           strcasestr(text, PASSWORD_CHECK_KEY) != NULL;
+}
+
 static int make_file(struct household *h, const char *present, char **ret)
 {
     VS_AUTO_FREE char *config = NULL, *text = NULL;
@@ -112,6 +129,8 @@ static int make_file(struct household *h, const char *present, char **ret)
     print_taken_names(h, config, present, out);
     start = (size_t)ftell(out);
     fputs(HEADING, out);
+    if (!owner_checks_passwords())
+        fputs(PASSWORD_CHECK_TEXT, out);
     FOR_EACH_GRANT (g, h) {
         has_failed = has_failed || fflush(out) != 0;
         if (!has_failed && is_first_of_folder(h, g))
@@ -156,4 +175,15 @@ int shares_save(struct household *h)
     if (samba_include_file(path, h->why) < 0)
         return -EIO;
     return unit_control("try-reload-or-restart", NULL, "smbd", h->why);
+}
+
+int shares_find_unrestricted(struct household *h, char ret[SHARE_NAME_BYTES])
+{
+    VS_AUTO_FREE char *config = NULL;
+
+    if (!samba_is_installed())
+        return 0;
+    if (program_run(PROGRAM_ARGV("testparm", "-s", SAMBA_CONF), NULL, &config, h->why) < 0)
+        return -EINVAL;
+    return share_find_unrestricted(config, ret);
 }

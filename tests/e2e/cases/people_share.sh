@@ -96,6 +96,13 @@ dp_refused 'absolute path' nas sh -c 'cd /mnt/videos/Stock; vstackfs user add ca
 dp_refused 'sudo' nas setpriv --reuid anna vstackfs user
 equal "settings and grants" "$(nas_settings)$(grants)" "$before"
 
+echo "== a person gets into no other share of the owner"
+nas sh -c 'mkdir /srv/taxes; printf "[taxes]\n    path = /srv/taxes\n    browseable = no\n" >>/etc/samba/smb.conf'
+refused 'carl could open your Samba share \[taxes\]' add carl --read Stock
+refute nas id carl
+restrict_taxes() { nas sed -i "/^\[taxes\]/a $(sed -n "s/.*add the line '\([^']*\)'.*/\1/p" "$WORK/out")" /etc/samba/smb.conf; }
+restrict_taxes
+
 echo "== one command for each person"
 with_password add carl --write Clients/Acme --read $V/Stock
 says "carl cannot write to $V/Clients/Acme/raw; .* run: "
@@ -115,6 +122,12 @@ matrix Clients/Acme
 smb carl Acme 'put /case/text raw/of-carl'
 equal "a person's file" "$(nas stat -c '%U:%G %a' $V/Clients/Acme/raw/of-carl)" 'carl:media 664'
 refute smb carl carl ls
+refute smb carl taxes ls
+SECRET=$PASSWORD smb anna taxes ls
+nas sed -i '/^invalid users/d' /etc/samba/smb.conf
+findings | tee "$WORK/out"
+says '^people can open your Samba share \[taxes\]'
+restrict_taxes
 smb ben Library ls
 refute grep vstack "$WORK/out"
 
@@ -184,6 +197,12 @@ equal "dora in Stock" "$(rights dora Stock Stock)" ' list read'
 user change dora --write Stock
 
 echo "== one password, which a person can change"
+change_in_samba() { printf '%s\n' "$2" "$3" "$3" | nas smbpasswd -s -r 127.0.0.1 -U "$1"; } # USER OLD NEW
+nas sed -i 's/unix password sync = yes/unix password sync = no/' /etc/samba/smb.conf # PAM would refuse both.
+nas systemctl restart smbd
+dp_refused 'password update rule' change_in_samba dora 'secret of dora' 'only in Samba'
+smb dora Stock ls
+change_in_samba anna "$PASSWORD" 'anna is no person'
 equal "a change on the page" "$(post dora /sign-in '{"name": "dora", "password": "secret of dora", "new_password": "grüner Käse"}')" 200
 refute smb dora Stock ls
 SECRET='grüner Käse' smb dora Stock ls

@@ -48,11 +48,43 @@ static void a_share_is_found_by_its_whole_path(void **state)
     free(text);
 }
 
+static void a_share_is_unrestricted_unless_it_or_global_says_whom_it_admits(void **state)
+{
+    static const struct {
+        const char *global, *own;
+        bool is_unrestricted;
+    } cases[] = {
+        { "", "", true },
+        { "", "\tinvalid users = root\n", true },
+        { "\tvalid users = anna\n", "\tvalid users = \n", true },
+        { "\tguest ok = Yes\n", "\tguest ok = No\n", true },
+        { "", "\tvalid users = anna\n", false },
+        { "\tvalid users = anna\n", "", false },
+        { "", "\tinvalid users = root @vstack-people\n", false },
+        { "", "\tavailable = No\n", false },
+        { "", "\tguest ok = Yes\n", false },
+        { "", "\tprintable = Yes\n", false },
+    };
+    char config[512], name[SHARE_NAME_BYTES];
+
+    (void)state;
+    for (size_t n = 0; n < sizeof(cases) / sizeof(cases[0]); n++) {
+        snprintf(config, sizeof(config),
+                 "# Global parameters\n[global]\n%s\n\n[print$]\n\tpath = /p\n\n\n"
+                 "[my taxes]\n\tpath = /t\n%s\n\n[videos]\n\tvalid users = @media\n",
+                 cases[n].global, cases[n].own);
+        assert_int_equal(share_find_unrestricted(config, name), cases[n].is_unrestricted);
+        if (cases[n].is_unrestricted)
+            assert_string_equal(name, "my taxes");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_name_is_plain_and_merges_with_no_other_section),
         cmocka_unit_test(a_share_is_found_by_its_whole_path),
+        cmocka_unit_test(a_share_is_unrestricted_unless_it_or_global_says_whom_it_admits),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
