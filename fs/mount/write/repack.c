@@ -8,17 +8,42 @@
 #include "fs/mount/trash/keeper/fingerprint.h"
 #include "fs/mount/trash/keeper/open_writers.h"
 #include "fs/mount/write/commit.h"
+#include "fs/mount/write/pieces.h"
 #include "ingest/cut/cut_plan.h"
 #include "meta/names/read_section.h"
 
 #define CHUNKS_TOLERATED 4 /* more than twice those of a copy; a few cost nothing */
 
-bool repack_pays(const struct inode *i, const struct content *c)
+static bool is_fragmented(const struct inode *i, const struct content *c, uint64_t chunk_count)
+{
+    return i->staged_bytes > c->size / 2 ||
+           chunk_count > 2 * (c->size / CUT_TARGET_BYTES) + CHUNKS_TOLERATED;
+}
+
+/* A file that grows now and then must not be stored again for each few pieces, unless it is
+ * small. One piece is the usual end of a file. */
+static bool pays_for_pieces(const struct content *c, uint64_t pieces)
+{
+    return pieces > 1 && c->size <= (pieces - 1) * PIECE_BYTES_MAX;
+}
+
+bool repack_may_pay(const struct inode *i, const struct content *c)
 {
     if (c->kind != NS_CONTENT_CHUNKS || c->head.has_sha || c->head.hole_count > 0)
         return false;
-    return i->staged_bytes > c->size / 2 ||
-           c->head.chunk_count > 2 * (c->size / CUT_TARGET_BYTES) + CHUNKS_TOLERATED;
+    return is_fragmented(i, c, c->head.chunk_count) ||
+           pays_for_pieces(c, c->head.chunk_count - c->head.cuts_interior);
+}
+
+static bool repack_pays(const struct inode *i, struct wfile *w)
+{
+    size_t pieces;
+
+    if (!repack_may_pay(i, w->base) || wfile_load_chunks(w) < 0)
+        return false;
+    pieces = pieces_count(w->base_chunks, w->base_chunk_count);
+    return pays_for_pieces(w->base, pieces) ||
+           is_fragmented(i, w->base, w->base_chunk_count - pieces);
 }
 
 bool repack_is_plain(const struct vsfs *fs, uint8_t kind)
@@ -144,14 +169,13 @@ static int repack_commit(struct vsfs *fs, struct inode *i, struct wfile *w, stru
     return r < 0 ? r : 1;
 }
 
-static bool is_due(struct vsfs *fs, struct inode *i, const struct content *c,
-                   const struct repack *p)
+static bool is_due(struct vsfs *fs, struct inode *i, struct wfile *w, const struct repack *p)
 {
     if (p->read != NULL)
-        return c->kind == NS_CONTENT_CHUNKS;
-    if (repack_is_plain(fs, c->kind))
+        return w->base->kind == NS_CONTENT_CHUNKS;
+    if (repack_is_plain(fs, w->base->kind))
         return true;
-    return repack_pays(i, c) && partial_is_marked(fs, i->ino) == 0;
+    return repack_pays(i, w) && partial_is_marked(fs, i->ino) == 0;
 }
 
 int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack *p)
@@ -168,7 +192,7 @@ int repack_run(struct vsfs *fs, struct inode *i, uint64_t version, struct repack
     memcpy(w->name, at.name, at.len);
     if (attr.version != version)
         r = -ESTALE;
-    else if (attr.nlink > 0 && is_due(fs, i, w->base, p))
+    else if (attr.nlink > 0 && is_due(fs, i, w, p))
         r = repack_commit(fs, i, w, p);
     wfile_put(w);
     if (r == 1 && fs->collect != NULL)

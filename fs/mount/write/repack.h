@@ -27,8 +27,9 @@ struct repack {
 };
 
 /* Say whether this content of `i` is complete and has no SHA-256, and was mostly written out of
- * order or has far more chunks than a copy. */
-bool repack_pays(const struct inode *i, const struct content *c);
+ * order, has far more chunks than a copy, or is small and was appended to. This reads only the head
+ * of the manifest, so repack_run() may still find that it does not pay. */
+bool repack_may_pay(const struct inode *i, const struct content *c);
 
 /* Say whether content of this kind (enum ns_content) of a regular file lacks the encryption. */
 bool repack_is_plain(const struct vsfs *fs, uint8_t kind);

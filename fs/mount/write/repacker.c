@@ -232,7 +232,7 @@ void repacker_note_close(struct repacker *r, struct inode *i, bool is_writer)
         return;
     {
         VS_LOCK_SCOPE(&i->lock);
-        if (i->content == NULL || i->unlinked || !repack_pays(i, i->content) ||
+        if (i->content == NULL || i->unlinked || !repack_may_pay(i, i->content) ||
             (f = calloc(1, sizeof(*f))) == NULL)
             return;
         f->version = i->content->version;

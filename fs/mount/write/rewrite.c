@@ -9,6 +9,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/mount/write/commit.h"
+#include "fs/mount/write/pieces.h"
 #include "fs/mount/write/repack.h"
 #include "ingest/put/pause.h"
 #include <string.h>
@@ -147,7 +148,7 @@ static void commit_list_rest(struct commit *c)
     for (size_t k = 0; has_copy && k < w->base_chunk_count; k++) {
         const struct mf_chunk *copy = &w->base_chunks[k];
 
-        if (copy->offset == commit_old_end(c) && copy->bytes >= WFILE_MERGE_BYTES &&
+        if (copy->offset == commit_old_end(c) && copy->bytes >= PIECE_BYTES_MAX &&
             copy->offset + copy->bytes <= w->partial.copied_end)
             commit_add_old(c, copy, c->size, UINT32_MAX);
     }

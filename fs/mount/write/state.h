@@ -35,8 +35,6 @@
 
 #define WFILE_BYTES_MAX         ((uint64_t)INT64_MAX)
 #define WFILE_HOLE_BYTES_MIN    (64u << 10) /* A shorter gap costs less as zeros than as a hole. */
-/* If the last chunk is shorter than this, an append continues in it. */
-#define WFILE_MERGE_BYTES       (1u << 20)
 /* A write up to this distance after the tail's end is staged until the gap is filled. */
 #define WFILE_REORDER_BYTES     (8u << 20)
 /* A truncated tail up to this size is uploaded again. */

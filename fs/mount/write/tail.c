@@ -1,12 +1,13 @@
 /* tail: the upload at the end of a file: starts it, appends to it, and moves staged bytes into it.
  *
- * An append to a stored file with a short last chunk continues in that chunk: it is read back and
- * stored again together with the new bytes, so that many small appends do not leave many small
- * chunks. Failure: if the tail fails, the write state keeps the error for all later calls, because
- * bytes that it took are lost. Other uploads only copy bytes that the layers still have. */
+ * Now and then an append reads the short chunks at the end of the file back, and stores them again
+ * together with the new bytes (fs/mount/write/pieces.h). Failure: if the tail fails, the write
+ * state keeps the error for all later calls, because bytes that it took are lost. Other uploads
+ * only copy bytes that the layers still have. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "fs/mount/write/parts.h"
+#include "fs/mount/write/pieces.h"
 #include "ingest/put/wait.h"
 
 static int wfile_upload_failed(struct wfile *w, const struct upload *u, int error)
@@ -97,6 +98,7 @@ int wfile_tail_start_empty(struct vsfs *fs, struct inode *i, struct wfile *w)
 static int wfile_tail_place(struct wfile *w, uint64_t *ret_start)
 {
     const struct mf_chunk *last;
+    size_t count, repeated;
     int r;
 
     if (w->base->kind == NS_CONTENT_INLINE) {
@@ -107,12 +109,12 @@ static int wfile_tail_place(struct wfile *w, uint64_t *ret_start)
     if (r < 0)
         return r;
     last = wfile_base_chunk(w, w->base_end - 1);
-    if (vs_id_is_zero(&last->id))
-        *ret_start = w->base_end;
-    else if (last->offset + last->bytes > w->base_end || last->bytes < WFILE_MERGE_BYTES)
-        *ret_start = last->offset;
+    count = (size_t)(last - w->base_chunks) + 1;
+    if (!vs_id_is_zero(&last->id) && last->offset + last->bytes > w->base_end)
+        repeated = 1; /* It is truncated. */
     else
-        *ret_start = w->base_end;
+        repeated = pieces_to_merge(w->base_chunks, count);
+    *ret_start = repeated > 0 ? w->base_chunks[count - repeated].offset : w->base_end;
     return 0;
 }
 

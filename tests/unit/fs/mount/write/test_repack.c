@@ -107,6 +107,45 @@ static void a_download_in_large_pieces_pays_and_an_edited_header_does_not(void *
     rig_put(r, i);
 }
 
+static void append_lines(struct rig *r, size_t *size, unsigned count)
+{
+    for (unsigned n = 0; n < count; n++, *size += 100) {
+        struct inode *i = rig_open_file(r, NS_INO_ROOT, NAME, false);
+
+        rig_write_all(r, i, *size, r->bytes + *size, 100);
+        assert_int_equal(rig_release(r, i), 0);
+    }
+}
+
+static void a_small_file_is_repacked_after_an_append(void **state)
+{
+    struct rig *r = *state;
+    size_t size = PIECE_BYTES;
+
+    rig_store(r, NS_INO_ROOT, NAME, r->bytes, size);
+    append_lines(r, &size, 1);
+    assert_int_equal(rig_chunk_count(r, rig_stored_attr(r, NS_INO_ROOT, NAME).ino), 2);
+    assert_int_equal(repack_with(r, go_on), 1);
+    assert_int_equal(rig_chunk_count(r, rig_stored_attr(r, NS_INO_ROOT, NAME).ino), 1);
+    rig_check_stored(r, NAME, r->bytes, size);
+    rig_check_no_leak(r);
+}
+
+static void a_large_file_is_not_repacked_for_a_few_appends(void **state)
+{
+    struct rig *r = *state;
+    size_t size = (size_t)14 << 20;
+
+    rig_store(r, NS_INO_ROOT, NAME, r->bytes, size);
+    append_lines(r, &size, 8);
+    assert_int_equal(rig_chunk_count(r, rig_stored_attr(r, NS_INO_ROOT, NAME).ino), 12);
+    assert_int_equal(repack_with(r, go_on), 0);
+    append_lines(r, &size, 1);
+    assert_int_equal(rig_chunk_count(r, rig_stored_attr(r, NS_INO_ROOT, NAME).ino), 5);
+    rig_check_stored(r, NAME, r->bytes, size);
+    rig_check_no_leak(r);
+}
+
 static void an_unfinished_download_is_left_alone(void **state)
 {
     struct rig *r = *state;
@@ -256,6 +295,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(only_the_chunks_change),
         RIG_TEST(a_download_in_large_pieces_pays_and_an_edited_header_does_not),
+        RIG_TEST(a_small_file_is_repacked_after_an_append),
+        RIG_TEST(a_large_file_is_not_repacked_for_a_few_appends),
         RIG_TEST(an_unfinished_download_is_left_alone),
         RIG_TEST(a_repack_that_fails_or_is_weaker_changes_nothing),
         RIG_TEST(the_fsync_of_a_writer_follows_a_repack),
