@@ -14,6 +14,10 @@
 #include "meta/names/read_section.h"
 #include <string.h>
 
+/* A file that is committed again and again, as by appends, is described once in this time. */
+#define REPEAT_PAUSE_NS      VS_NS_PER_S
+#define REPEATS_UNPAUSED_MAX 2
+
 struct media_item {
     uint64_t ino, version; /* `version` is 0 for the current one */
     uint32_t *start_ms;    /* owned by this struct; may be NULL */
@@ -27,6 +31,7 @@ struct media_worker {
     struct vs_job job;
     pthread_mutex_t lock; /* guards the fields below */
     pthread_cond_t idle;  /* signalled when `working` becomes false */
+    pthread_cond_t urged; /* signalled when a pause must end */
     struct vs_list queue; /* struct media_item, linked by `link` */
     unsigned queued;
     /* whether the metadata must be scanned, because some files without a description are not in the
@@ -34,6 +39,11 @@ struct media_worker {
     bool must_scan;
     bool working; /* whether `job` is submitted or runs */
     bool stop;
+    unsigned idle_waiters;
+    /* The file that was described last, how often in a row, and when its pause ends. */
+    uint64_t last_ino;
+    unsigned last_repeats;
+    int64_t last_pause_end_ns;
 };
 
 static void media_item_free(struct media_item *item)
@@ -256,6 +266,8 @@ void media_worker_add(struct media_worker *m, uint64_t ino, uint64_t version,
         item->version = version;
         media_enqueue(m, item);
     }
+    if (ino != m->last_ino)
+        pthread_cond_signal(&m->urged);
     media_wake(m);
 }
 
@@ -278,6 +290,30 @@ static void media_queue_due(struct media_worker *m)
     }
 }
 
+/* Say whether the only queued file has just been described. The caller holds the lock. */
+static bool media_must_pause(struct media_worker *m)
+{
+    const struct media_item *item = vs_list_first(&m->queue, struct media_item, link);
+
+    if (m->queued != 1 || m->idle_waiters > 0 || item->ino != m->last_ino)
+        return false;
+    return m->last_repeats > REPEATS_UNPAUSED_MAX &&
+           vs_now_ns(&vs_clock_system) < m->last_pause_end_ns;
+}
+
+/* The caller holds the lock. */
+static void media_note_turn(struct media_worker *m, uint64_t ino)
+{
+    const int64_t now_ns = vs_now_ns(&vs_clock_system);
+    const bool is_repeated = ino == m->last_ino && now_ns < m->last_pause_end_ns + REPEAT_PAUSE_NS;
+
+    if (!is_repeated)
+        m->last_repeats = 0;
+    m->last_repeats++;
+    m->last_ino = ino;
+    m->last_pause_end_ns = now_ns + REPEAT_PAUSE_NS;
+}
+
 /* Describe one file after the other, until the queue is empty. */
 static void media_run(struct vs_job *job)
 {
@@ -287,9 +323,14 @@ static void media_run(struct vs_job *job)
     while (!m->stop && (m->must_scan || !vs_list_empty(&m->queue))) {
         struct media_item *item = vs_list_first(&m->queue, struct media_item, link);
 
+        if (media_must_pause(m)) {
+            (void)vs_cond_wait_until(&m->urged, &m->lock, m->last_pause_end_ns);
+            continue;
+        }
         if (item != NULL) {
             vs_list_del(&item->link);
             m->queued--;
+            media_note_turn(m, item->ino);
         } else {
             m->must_scan = false;
         }
@@ -321,6 +362,7 @@ int media_worker_start(struct media_worker **ret, struct vsfs *fs)
     vs_list_init(&m->queue);
     pthread_mutex_init(&m->lock, NULL);
     vs_cond_init(&m->idle);
+    vs_cond_init(&m->urged);
     *ret = m;
     VS_LOCK_SCOPE(&m->lock);
     media_wake(m);
@@ -331,14 +373,18 @@ int media_worker_idle_wait(struct vsfs *fs, int64_t timeout_ns)
 {
     struct media_worker *m = fs->media;
     int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
+    int r = 0;
 
     if (m == NULL)
         return 0;
     VS_LOCK_SCOPE(&m->lock);
-    while (m->working)
+    m->idle_waiters++;
+    pthread_cond_signal(&m->urged);
+    while (r == 0 && m->working)
         if (m->stop || !vs_cond_wait_until(&m->idle, &m->lock, until_ns))
-            return -ETIMEDOUT;
-    return 0;
+            r = -ETIMEDOUT;
+    m->idle_waiters--;
+    return r;
 }
 
 void media_worker_stop(struct media_worker *m)
@@ -350,6 +396,7 @@ void media_worker_stop(struct media_worker *m)
     probe_cache_stop(m->probes);
     pthread_mutex_lock(&m->lock);
     m->stop = true;
+    pthread_cond_signal(&m->urged);
     while (m->working)
         pthread_cond_wait(&m->idle, &m->lock);
     pthread_mutex_unlock(&m->lock);
@@ -357,6 +404,7 @@ void media_worker_stop(struct media_worker *m)
         media_item_free(item);
     }
     pthread_cond_destroy(&m->idle);
+    pthread_cond_destroy(&m->urged);
     pthread_mutex_destroy(&m->lock);
     free(m);
 }

@@ -203,6 +203,26 @@ static void the_last_of_many_versions_is_the_one_described(void **state)
     mf_media_close(&media);
 }
 
+static void a_growing_file_is_described_after_its_last_commit(void **state)
+{
+    struct rig *r = *state;
+    const size_t step = film_len / 8;
+
+    start(r);
+    rig_store(r, NS_INO_ROOT, NAME, film, step);
+    for (size_t at = step; at + step <= film_len; at += step) {
+        struct inode *i = rig_open_file(r, NS_INO_ROOT, NAME, false);
+
+        assert_int_equal(media_worker_idle_wait(&r->fs, HANG_NS), 0);
+        rig_write_all(r, i, at, film + at, step);
+        assert_int_equal(rig_release(r, i), 0);
+    }
+    for (unsigned waited_ms = 0; due(r, NAME); waited_ms += 10) { /* Nobody ends its pause. */
+        assert_true(waited_ms < HANG_MS);
+        usleep(10000);
+    }
+}
+
 static void without_a_cutter_nothing_stays_due(void **state)
 {
     struct rig *r = *state;
@@ -236,6 +256,7 @@ int main(int argc, char **argv)
         T(what_was_due_at_the_last_stop_is_described_after_the_start),
         T(a_film_that_cannot_be_read_stays_due),
         T(the_last_of_many_versions_is_the_one_described),
+        T(a_growing_file_is_described_after_its_last_commit),
         T(without_a_cutter_nothing_stays_due),
         T(there_may_be_no_worker),
     };
