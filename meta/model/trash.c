@@ -6,14 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define HOUR_S           3600
 /* A replacement is much shorter if it has less than this share of the duration. */
-#define SHORTER_PERCENT  75
-/* A mass change affects at least so many older files, and this share of the library's bytes. */
-#define MASS_FILES_MIN   20
-#define MASS_PERCENT     20
-/* Up to this share of the files that were made in the day before is turnover. */
-#define TURNOVER_PERCENT 150
+#define SHORTER_PERCENT 75
 
 /* ---- encoding ---- */
 
@@ -224,67 +218,8 @@ uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m)
                                                               : TRASH_HOLD_NONE;
 }
 
-/* ---- mass changes ---- */
-
 bool trash_is_older(struct ns_time now, const struct ns_attr *file)
 {
     return now.s > TRASH_DAY_S &&
            (file->mtime.s < now.s - TRASH_DAY_S || file->btime.s < now.s - TRASH_DAY_S);
-}
-
-void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_attr *file)
-{
-    const uint64_t hour = (uint64_t)now.s / HOUR_S;
-
-    if (!S_ISREG(file->mode) || trash_is_older(now, file) ||
-        hour + TRASH_MADE_SLOTS <= s->made_hour)
-        return;
-    for (unsigned n = 0; n < TRASH_MADE_SLOTS && s->made_hour + n < hour; n++)
-        s->made[(s->made_hour + n + 1) % TRASH_MADE_SLOTS] = 0;
-    s->made_hour = hour > s->made_hour ? hour : s->made_hour;
-    s->made[hour % TRASH_MADE_SLOTS]++;
-}
-
-/* Count the new files of the day before the last hour. Those of the last hour may be the work of
- * ransomware. */
-static uint64_t made_before(const struct trash_state *s, struct ns_time now)
-{
-    const uint64_t hour = (uint64_t)now.s / HOUR_S;
-    uint64_t sum = 0;
-
-    for (uint64_t back = 2; back < TRASH_MADE_SLOTS && back <= hour; back++)
-        if (hour - back <= s->made_hour && hour - back + TRASH_MADE_SLOTS > s->made_hour)
-            sum += s->made[(hour - back) % TRASH_MADE_SLOTS];
-    return sum;
-}
-
-uint64_t trash_note_loss(struct trash_state *s, struct ns_time now, const struct ns_attr *file,
-                         uint64_t seq, uint64_t library_bytes)
-{
-    const uint64_t period = (uint64_t)now.s / TRASH_LOSS_SLOT_S;
-    struct trash_loss *slot = &s->losses[period % TRASH_LOSS_SLOTS], sum = { .first_seq = 0 };
-
-    if (!S_ISREG(file->mode) || !trash_is_older(now, file))
-        return 0;
-    if (slot->period != period)
-        *slot = (struct trash_loss){ period, seq, 0, 0, library_bytes };
-    slot->files++;
-    slot->bytes += file->data_bytes;
-    for (unsigned n = 0; n < TRASH_LOSS_SLOTS; n++) {
-        const struct trash_loss *l = &s->losses[n];
-
-        if (l->files == 0 || l->period + TRASH_LOSS_SLOTS <= period ||
-            l->period >= period + TRASH_LOSS_SLOTS)
-            continue;
-        sum.files += l->files;
-        sum.bytes += l->bytes;
-        if (sum.first_seq == 0 || l->first_seq < sum.first_seq) {
-            sum.first_seq = l->first_seq;
-            sum.library_bytes = l->library_bytes;
-        }
-    }
-    if (sum.files < MASS_FILES_MIN || sum.bytes < sum.library_bytes / (100 / MASS_PERCENT) ||
-        sum.files * 100 <= made_before(s, now) * TURNOVER_PERCENT)
-        return 0;
-    return sum.first_seq;
 }

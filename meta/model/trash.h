@@ -115,7 +115,8 @@ struct trash_watch {
 #define TRASH_LOSS_SLOTS  7  /* they cover the last 60 to 70 minutes */
 #define TRASH_MADE_SLOTS  28 /* hours */
 
-/* Older files that were deleted or rewritten in one period of TRASH_LOSS_SLOT_S. */
+/* Only old logs fill this (meta/names/old_log.h): older files that were deleted or rewritten in one
+ * period of TRASH_LOSS_SLOT_S. */
 struct trash_loss {
     uint64_t period, first_seq, files, bytes;
     uint64_t library_bytes; /* before the first of them */
@@ -165,12 +166,6 @@ uint64_t trash_video_ms(const struct mf_media *m);
 uint8_t trash_judge(uint64_t old_ms, const struct mf_media *m);
 
 bool trash_is_older(struct ns_time now, const struct ns_attr *file); /* than a day */
-/* The rule of format 3, for the whole library. Count a new file as turnover. */
-void trash_note_made(struct trash_state *s, struct ns_time now, const struct ns_attr *file);
-/* Count a file that the record `seq` deletes or rewrites, in a library that had `library_bytes`.
- * Returns the first seq to hold if the last hour looks like damage, otherwise 0. */
-uint64_t trash_note_loss(struct trash_state *s, struct ns_time now, const struct ns_attr *file,
-                         uint64_t seq, uint64_t library_bytes);
 
 static inline bool ns_time_before(struct ns_time a, struct ns_time b)
 {

@@ -1,8 +1,8 @@
-/* trash_subtree: the history of a subtree, which distinguishes a recorder's turnover from a mass
- * change, and the directory policy that overrides it (docs/guide/TRASH.md, "Holds").
+/* trash_subtree: the policy of a directory for its subtree (docs/guide/TRASH.md, "Policies"), and
+ * the other records of its cluster format.
  *
- * Cluster format 5 adds these tables to those of meta/model/trash.h. The older records keep their
- * encoding, so that older mounts can read them.
+ * Cluster format 5 adds these tables to those of meta/model/trash.h. Only old logs write `h` and
+ * `i`, and read the times in `g` (meta/names/old_log.h).
  *
  *   g            struct trash_library
  *   h dir        struct trash_subtree
@@ -17,14 +17,9 @@
 
 #include "meta/model/trash.h"
 
-#define TRASH_SUBTREE_DEPTH  3 /* deeper directories have no history */
-/* From this cluster format on, the policy `hold` also applies to what an undo removes. */
 /* A mount that is up shows it at this interval, for TRASH_UPTIME_REPORTS times after a change. */
 #define TRASH_UPTIME_S       21600 /* 6 h */
 #define TRASH_UPTIME_REPORTS 6
-/* A mass change affects at least so many older files, and one in so many bytes of its subtree. */
-#define TRASH_MASS_FILES_MIN 20
-#define TRASH_MASS_SHARE     5
 
 /* The attribute of a directory that has the name of its policy. */
 #define TRASH_POLICY_XATTR "user.vstack.trash"
@@ -81,23 +76,5 @@ int trash_policy_parse(const void *text, size_t len);
 /* Say whether a directory is named after a date or a number. Recorders start such directories all
  * the time, so they and everything in them belong to the subtree above. */
 bool trash_is_dated(const char *name, size_t len);
-
-/* Note that the library is in use. A long silence before counts as an outage. */
-void trash_library_advance(struct trash_library *l, struct ns_time now);
-/* Age the history to the time of the library. Call this before the functions below. */
-void trash_subtree_advance(struct trash_subtree *h, const struct trash_library *l);
-void trash_subtree_receive(struct trash_subtree *h, uint64_t bytes);
-/* Count a file that the record `seq` deletes or rewrites. */
-void trash_subtree_lose(struct trash_subtree *h, uint64_t bytes, bool is_older, uint64_t seq);
-/* Take the losses of `part` out of those of the subtree above it. */
-void trash_subtree_subtract(struct trash_subtree *h, const struct trash_subtree *part);
-/* Return the older files lost in the last hour. `library_bytes` is the largest of the slots. */
-struct trash_loss trash_subtree_losses(const struct trash_subtree *h);
-/* Say whether what the subtree has received earlier explains these losses. */
-bool trash_subtree_is_turnover(const struct trash_subtree *h);
-/* Say whether it has both received and lost many files on several recent days. */
-bool trash_subtree_is_recorder(const struct trash_subtree *h);
-/* Say whether it is a recorder, or has received files in several hours of the last day. */
-bool trash_subtree_is_active(const struct trash_subtree *h);
 
 #endif

@@ -87,4 +87,49 @@ static inline bool ns_shuts_out_release_1_2(const struct ns_tx *tx)
     return !ns_entry_is_older_than(tx, 12);
 }
 
+/* ---- a trash without classes: meta/names/old_log_mass.c and meta/names/old_log_ops.c ----
+ *
+ * Until TRASH_OP_UPGRADE, the journal guessed mass changes from the rates of each subtree. The
+ * purges of that time take whatever was not held, so a replay without the same guesses would delete
+ * held content, or keep records whose chunks are gone. Each report comes before its change. */
+
+struct ns_place;
+struct trash_library;
+struct trash_record;
+struct trash_state;
+
+/* A SWAP that leaves a version. */
+struct ns_rewrite {
+    const struct ns_entry *entry;
+    bool is_loss, is_append;
+    bool is_repeated; /* The file has left another one within the hour. */
+};
+
+void ns_old_trash_added(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                        const struct ns_inode *i);
+/* `from` is NULL if the file is new to the library. */
+void ns_old_trash_moved(struct ns_tx *tx, const struct trash_state *s, const struct ns_place *from,
+                        const struct ns_place *to, const struct ns_inode *i);
+/* `e` is any SWAP. */
+void ns_old_trash_written(struct ns_tx *tx, const struct trash_state *s, const struct ns_place *p,
+                          const struct ns_inode *i, const struct ns_entry *e, bool is_append);
+/* These two mark `t` if it is held. True: it is a recent file, and a recorder's turnover. */
+bool ns_old_trash_removed(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                          const struct ns_inode *i, const struct ns_inode *successor,
+                          struct trash_record *t);
+void ns_old_trash_rewritten(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                            const struct ns_inode *i, const struct ns_rewrite *w,
+                            struct trash_record *t);
+/* Hold all records from `seq` on, or end that hold with 0. */
+void ns_old_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
+int ns_old_trash_rule_yield(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+int ns_old_trash_rule_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+int ns_old_trash_rule_end_mass(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+
+/* Today's entries also call these two, because cluster format 12 has their effects. The first
+ * updates the times of the library, and the second ends the hold of the subtree of a record. */
+void ns_old_trash_note_time(const struct ns_tx *tx, const struct trash_state *s, bool is_first,
+                            struct trash_library *l);
+void ns_old_trash_released(struct ns_tx *tx, uint64_t seq);
+
 #endif

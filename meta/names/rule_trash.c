@@ -50,7 +50,7 @@ static int op_config(struct ns_tx *tx, const struct ns_entry *e, struct ns_answe
     return 0;
 }
 
-static void release_record(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was)
+void ns_trash_release(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was)
 {
     struct trash_record t = *was;
     struct ns_inode i;
@@ -66,47 +66,15 @@ static void release_record(struct ns_tx *tx, struct trash_state *s, const struct
     if (trash_is_item(&t))
         (void)ns_age_expect(tx, trash_kept_ino(&t));
     if ((was->flags & TRASH_F_MASS) != 0)
-        ns_trash_release_subtree(tx, t.seq);
+        ns_old_trash_released(tx, t.seq);
     if (t.kind == TRASH_REMOVED && trash_is_item(&t) && ns_tx_inode(tx, t.ino, &i) == 0)
         ns_trash_protect(tx, &i, false);
-}
-
-static int op_release(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
-{
-    struct vs_buf texts = { 0 };
-    struct trash_record was;
-    struct trash_state s;
-    int r = 0;
-
-    if (!ns_trash_load(tx, &s))
-        return -ENOENT;
-    (void)ns_trash_clock(tx, &s);
-    if (e->count == 0 && s.hold_from != 0) {
-        a->first = ns_trash_release_mass(tx, &s);
-    } else if (e->count != 0 && (r = ns_trash_get(tx, e->count, &texts, &was)) == 0) {
-        release_record(tx, &s, &was);
-    }
-    ns_trash_store(tx, &s);
-    vs_buf_close(&texts);
-    return r;
 }
 
 static int op_expect(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
     (void)a;
     return ns_age_expect(tx, e->ino);
-}
-
-static int op_end_mass(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
-{
-    struct trash_state s;
-
-    (void)a;
-    if (!ns_trash_load(tx, &s) || s.hold_from != TRASH_FROM_MASS || s.held_files != e->count)
-        return -ESTALE;
-    s.hold_from = TRASH_FROM_POLICY;
-    ns_trash_store(tx, &s);
-    return 0;
 }
 
 static int op_judge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
@@ -175,7 +143,7 @@ static void mark_record(struct ns_tx *tx, enum trash_op op, struct trash_state *
         t.flags |= TRASH_F_MASS;
         ns_trash_put(tx, s, was, &t);
     } else if (op == TRASH_OP_END_HOLD && trash_hold_of(s, was) != TRASH_HOLD_NONE) {
-        release_record(tx, s, was);
+        ns_trash_release(tx, s, was);
     }
 }
 
@@ -415,9 +383,9 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_INIT] = op_config,
         [TRASH_OP_CONFIG] = op_config,
         [TRASH_OP_EXPIRE] = ns_trash_rule_sweep,
-        [TRASH_OP_YIELD] = ns_trash_rule_sweep,
+        [TRASH_OP_YIELD] = ns_old_trash_rule_yield,
         [TRASH_OP_EMPTY] = ns_trash_rule_sweep,
-        [TRASH_OP_RELEASE] = op_release,
+        [TRASH_OP_RELEASE] = ns_old_trash_rule_release,
         [TRASH_OP_JUDGE] = op_judge,
         [TRASH_OP_LINK] = op_link,
         [TRASH_OP_UNLINK] = op_unlink_or_move,
@@ -429,7 +397,7 @@ int ns_rule_trash(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *
         [TRASH_OP_DISCARD] = op_unlink_or_move,
         [TRASH_OP_REDATE] = op_redate,
         [TRASH_OP_EXPECT] = op_expect,
-        [TRASH_OP_END_MASS] = op_end_mass,
+        [TRASH_OP_END_MASS] = ns_old_trash_rule_end_mass,
         [TRASH_OP_SEAL] = op_seal,
         [TRASH_OP_UPGRADE] = ns_trash_rule_upgrade,
         [TRASH_OP_TRIM] = ns_trash_rule_sweep,

@@ -14,6 +14,27 @@
 
 #define VERSIONS_PURGED_MAX 64 /* along with one file */
 
+struct trash_record ns_trash_purge_content(struct ns_tx *tx, struct trash_state *s,
+                                           const struct trash_record *was, uint64_t *ids)
+{
+    struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, was->seq);
+    const bool has_content =
+        (was->flags & TRASH_F_KEPT) != 0 && S_ISREG(was->mode) && was->size > 0;
+    const bool ends_snapshots = has_content && was->standing.class != RETENTION_ROUTINE;
+    struct trash_record t = *was;
+
+    VS_ASSERT(trash_hold_of(s, was) == TRASH_HOLD_NONE);
+    if (ends_snapshots && was->seq > s->classes.yielded_seq)
+        s->classes.yielded_seq = was->seq;
+    if (ns_trash_has_subtrees(tx)) {
+        ns_tx_del(tx, &origin);
+        ns_trash_forget_vacated(tx, was);
+    }
+    *ids += ns_trash_unkeep(tx, s, &t, true);
+    ns_trash_put(tx, s, was, &t);
+    return t;
+}
+
 /* ---- sweeps ---- */
 
 struct purge {
@@ -22,16 +43,10 @@ struct purge {
     struct trash_state s;
     struct clock_reading proven; /* of an expiry */
     uint64_t *cursor;
-    bool is_cursor_fixed; /* a record was passed that must be examined again */
     bool has_more;
     unsigned seen, purged;
     uint64_t bytes, ids;
 };
-
-static bool is_yield(const struct ns_entry *e)
-{
-    return e->flags == TRASH_OP_YIELD || e->flags == TRASH_OP_YIELD_SMALL;
-}
 
 static bool is_name_of_held_file(const struct purge *p, const struct trash_record *t)
 {
@@ -98,43 +113,18 @@ static bool purge_skips(const struct purge *p, const struct trash_record *t)
         return ns_trash_small_bytes(t) == 0 || !may_yield_small(p, t) ||
                (p->e->ino != 0 && (t->kind != TRASH_REWRITTEN ||
                                    ns_trash_inode(p->tx, t->ino).versions <= p->e->ino));
-    if (p->e->flags == TRASH_OP_YIELD)
-        return (t->flags & TRASH_F_KEPT) == 0 || (t->kind == TRASH_REMOVED && t->bytes == 0) ||
-               (t->kind == TRASH_REWRITTEN && trash_is_in_metadata(t));
     return is_needed_by_hold(p, t);
 }
 
 static bool purge_is_done(const struct purge *p, const struct trash_record *t)
 {
-    if (is_yield(p->e))
+    if (p->e->flags == TRASH_OP_YIELD_SMALL)
         return p->bytes >= p->e->count;
     if (p->e->flags == TRASH_OP_TRIM)
         return p->s.next_seq - t->seq <= p->e->count || t->time.s >= (int64_t)p->e->base_version;
     if (p->e->flags == TRASH_OP_EMPTY)
         return t->seq >= p->e->count;
     return !ns_trash_has_expired(p->tx, &p->s, p->proven, t);
-}
-
-/* Returns the record as it is then. */
-static struct trash_record purge_content(struct purge *p, const struct trash_record *was)
-{
-    struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, was->seq);
-    const bool has_content =
-        (was->flags & TRASH_F_KEPT) != 0 && S_ISREG(was->mode) && was->size > 0;
-    const bool ends_snapshots = has_content && was->standing.class != RETENTION_ROUTINE;
-    struct trash_record t = *was;
-
-    VS_ASSERT(trash_hold_of(&p->s, was) == TRASH_HOLD_NONE);
-    p->purged++;
-    if (ends_snapshots && was->seq > p->s.classes.yielded_seq)
-        p->s.classes.yielded_seq = was->seq;
-    if (ns_trash_has_subtrees(p->tx)) {
-        ns_tx_del(p->tx, &origin);
-        ns_trash_forget_vacated(p->tx, was);
-    }
-    p->ids += ns_trash_unkeep(p->tx, &p->s, &t, true);
-    ns_trash_put(p->tx, &p->s, was, &t);
-    return t;
 }
 
 /* A record that yields stays without its content, and so does one that expires during a hold, so
@@ -149,8 +139,9 @@ static void purge_record(struct purge *p, const struct trash_record *was)
         p->bytes += ns_trash_small_bytes(was);
     else if (trash_is_item(was))
         p->bytes += was->bytes;
-    t = purge_content(p, was);
-    if (is_yield(p->e) || purge_skips(p, &t))
+    p->purged++;
+    t = ns_trash_purge_content(p->tx, &p->s, was, &p->ids);
+    if (p->e->flags == TRASH_OP_YIELD_SMALL || purge_skips(p, &t))
         return;
     ns_tx_del(p->tx, &key);
     if (ns_trash_has_guard(p->tx))
@@ -174,16 +165,12 @@ static int purge_item(void *arg, const uint8_t *key, size_t key_len, const uint8
         ns_trash_redate_standing(p->tx, &p->s, &t);
         return 1;
     }
-    p->has_more = p->purged == purged_max || p->ids > NS_RELEASED_MAX ||
-                  (!p->is_cursor_fixed && ++p->seen > TRASH_SCAN_MAX);
+    p->has_more = p->purged == purged_max || p->ids > NS_RELEASED_MAX || ++p->seen > TRASH_SCAN_MAX;
     if (p->has_more)
         return 1;
-    if (p->e->flags == TRASH_OP_YIELD && (t.flags & TRASH_F_PENDING) != 0)
-        p->is_cursor_fixed = true;
-    else if (!purge_skips(p, &t))
+    if (!purge_skips(p, &t))
         purge_record(p, &t);
-    if (!p->is_cursor_fixed)
-        *p->cursor = t.seq + 1;
+    *p->cursor = t.seq + 1;
     return p->tx->fail;
 }
 
@@ -197,7 +184,7 @@ int ns_trash_rule_sweep(struct ns_tx *tx, const struct ns_entry *e, struct ns_an
 
     if (!ns_trash_load(tx, &p.s))
         return 0;
-    p.cursor = e->flags == TRASH_OP_YIELD ? &p.s.yield_from : &p.s.expire_from;
+    p.cursor = &p.s.expire_from;
     if (e->flags == TRASH_OP_YIELD_SMALL)
         p.cursor = &small_from;
     else if (e->flags == TRASH_OP_TRIM)
@@ -236,7 +223,7 @@ static void purge_versions(struct purge *p, uint64_t ino)
         if (trash_is_item(&version) && !is_part_of_file &&
             !trash_may_yield(&p->s.classes, &version))
             break;
-        purge_content(p, &version);
+        ns_trash_purge_content(p->tx, &p->s, &version, &p->ids);
     }
     vs_buf_close(&texts);
 }
@@ -247,7 +234,7 @@ static void purge_named(struct purge *p, const struct trash_record *t)
     const uint64_t released = p->tx->state.released;
     bool frees_chunks;
 
-    purge_content(p, t);
+    ns_trash_purge_content(p->tx, &p->s, t, &p->ids);
     frees_chunks = p->tx->state.released != released;
     if (t->kind == TRASH_REMOVED) {
         purge_versions(p, t->ino);

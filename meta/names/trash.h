@@ -19,22 +19,14 @@ struct ns_name {
     size_t len;
 };
 
-/* The directories whose history a change of a file belongs to, from the top of its subtree down,
- * and the policy there. Without any such directory it is the root. */
-struct ns_subtrees {
-    uint64_t dirs[TRASH_SUBTREE_DEPTH];
-    unsigned count;
-    enum trash_policy policy;
-};
-
 /* ---- places: meta/names/trash_place.c ---- */
 
 /* A place, and the memory of its path, which is filled from the end. */
 struct ns_place {
     struct trash_place at;
-    bool is_ordinary;  /* It is not in the inbox, temporary, or under the policy `off`. */
-    bool is_temporary; /* Only its name keeps it from being ordinary. */
-    struct ns_subtrees in;
+    bool is_ordinary;         /* It is not in the inbox, temporary, or under the policy `off`. */
+    bool is_temporary;        /* Only its name keeps it from being ordinary. */
+    enum trash_policy policy; /* of its directory */
     char path[TRASH_PATH_BYTES_MAX];
 };
 
@@ -42,6 +34,8 @@ struct ns_place {
 void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct ns_place *ret);
 /* Return the policy that is set on the directory itself. */
 enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *dir);
+/* The same, but a directory that was moved out of an archive takes the policy along. */
+enum trash_policy ns_trash_policy_of(struct ns_tx *tx, const struct ns_inode *dir);
 
 /* ---- the policy `hold`: meta/names/trash_protect.c ---- */
 
@@ -119,28 +113,6 @@ void ns_trash_check_successor(struct ns_tx *tx, const struct trash_state *s,
 /* The record leaves the log. */
 void ns_trash_forget_vacated(struct ns_tx *tx, const struct trash_record *t);
 
-/* ---- mass changes in old logs: meta/names/trash_mass.c ---- */
-
-/* Load the record of format 5, note that the library is in use, and store it. */
-struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
-/* Count a new file for the rule of format 3. */
-void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *i);
-/* Count new bytes in the subtrees of `to` that are not among those of `from`, which may be NULL. */
-void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const struct ns_subtrees *to,
-                       const struct ns_subtrees *from, uint64_t bytes);
-/* `t` is about to be logged for the loss of the content of `i`, of which `lost_bytes` are really
- * gone: begin a hold if the last hour is unusual, and mark `t` if it is held. Without `counts` it
- * begins none. True: it is turnover. */
-bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                         const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                         struct trash_record *t);
-/* Hold all records from `seq` on, or end that hold with 0. */
-void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
-/* End the holds after mass changes. True: there may be more records to release. */
-bool ns_trash_release_mass(struct ns_tx *tx, struct trash_state *s);
-/* End the hold of the subtree that this record is from, for later changes. */
-void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq);
-
 /* ---- classes: meta/names/trash_queue.c ---- */
 
 /* Return `since_s` for a record that gets its standing now. */
@@ -162,16 +134,27 @@ int ns_trash_read_queue(struct kv *kv, struct meta_req *r);
 
 /* ---- purging: meta/names/rule_trash_purge.c ---- */
 
-/* Apply EXPIRE, EMPTY, TRIM, YIELD or YIELD_SMALL. */
+/* Apply EXPIRE, EMPTY, TRIM or YIELD_SMALL. */
 int ns_trash_rule_sweep(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+/* Delete the content of a record that is not held. Returns the record as it is then, and adds the
+ * number of ids that were handled to *ids. */
+struct trash_record ns_trash_purge_content(struct ns_tx *tx, struct trash_state *s,
+                                           const struct trash_record *was, uint64_t *ids);
 /* Apply PURGE or DELETE. */
 int ns_trash_rule_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+
+/* ---- releasing: meta/names/rule_trash.c ---- */
+
+/* End all holds of a record. */
+void ns_trash_release(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was);
 
 /* ---- records and content: meta/names/trash_keep.c ---- */
 
 /* False: the library has never had a trash, and *ret is zeroed. */
 bool ns_trash_load(struct ns_tx *tx, struct trash_state *ret);
 void ns_trash_store(struct ns_tx *tx, struct trash_state *s);
+/* Load the record of format 5, note that the library is in use, and store it. */
+struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
 /* Read a record, whose texts are copied to `texts`. -ENOENT. */
 int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct trash_record *ret);
 /* Store a record and update the counters. `was` is the record before the change, or NULL. */

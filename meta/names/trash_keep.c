@@ -41,6 +41,19 @@ void ns_trash_store(struct ns_tx *tx, struct trash_state *s)
     ns_tx_store(tx, &key, s);
 }
 
+struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s)
+{
+    struct ns_key key = ns_key(NS_T_TRASH_LIBRARY);
+    struct trash_library l = { .first_seq = s->next_seq };
+    const bool is_new = ns_tx_load(tx, &key, &l) < 0;
+
+    if (tx->is_salvaging)
+        return l;
+    ns_old_trash_note_time(tx, s, is_new, &l);
+    ns_tx_store(tx, &key, &l);
+    return l;
+}
+
 int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct trash_record *ret)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_LOG, seq);

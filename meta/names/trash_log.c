@@ -51,7 +51,7 @@ static bool is_guarded(struct ns_tx *tx, const struct ns_place *p, const struct 
         return false;
     if (ns_trash_is_protected(tx, i))
         return true;
-    if (p->in.policy != TRASH_POLICY_HOLD)
+    if (p->policy != TRASH_POLICY_HOLD)
         return false;
     return is_logged(tx, p, i->attr.ino) || (i->attr.size > 0 && !is_own_temporary);
 }
@@ -170,18 +170,12 @@ static bool has_missed_seal(struct ns_tx *tx, const struct ns_entry *e)
 
 static bool checks_videos(const struct ns_place *p)
 {
-    return p->in.policy <= TRASH_POLICY_AUTO;
+    return p->policy <= TRASH_POLICY_AUTO;
 }
 
 static bool is_never_held(const struct ns_place *p)
 {
-    return p->in.policy == TRASH_POLICY_NO_HOLD || p->in.policy == TRASH_POLICY_OFF;
-}
-
-/* An imported file with its old time is no turnover. */
-static uint64_t new_bytes(const struct ns_tx *tx, const struct ns_inode *i)
-{
-    return S_ISREG(i->attr.mode) && !trash_is_older(tx->now, &i->attr) ? i->attr.data_bytes : 0;
+    return p->policy == TRASH_POLICY_NO_HOLD || p->policy == TRASH_POLICY_OFF;
 }
 
 void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *i)
@@ -197,33 +191,18 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
         outdate_seal(tx, &s, &p);
         return;
     }
-    if (!tx->is_restoring && i->attr.nlink == 1)
-        ns_trash_made(tx, &s, i);
-    ns_trash_received(tx, &s, &p.in, NULL, new_bytes(tx, i));
+    if (!s.classes.is_on)
+        ns_old_trash_added(tx, &s, &p, i);
     ns_trash_occupy(tx, &s, at, i);
     t = record_of(tx, &s, TRASH_ADDED, i);
     t.place = p.at;
     append(tx, &s, &t);
 }
 
-/* `t` is about to be logged for the loss of the content of `i`. The other arguments and the result
- * are those of ns_trash_guess_mass(). */
-static bool note_loss(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                      const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                      struct trash_record *t)
+static void hold_if_archived(const struct ns_place *p, struct trash_record *t)
 {
-    if (!s->classes.is_on)
-        return ns_trash_guess_mass(tx, s, in, i, lost_bytes, counts, t);
-    if (in->policy == TRASH_POLICY_HOLD && trash_is_item(t))
+    if (p->policy == TRASH_POLICY_HOLD && trash_is_item(t))
         t->flags |= TRASH_F_POLICY;
-    return false;
-}
-
-/* The same bytes under the same name are no loss. */
-static bool is_replaced_by_twin(struct ns_tx *tx, const struct ns_inode *i,
-                                const struct ns_inode *successor)
-{
-    return ns_trash_has_guard(tx) && successor != NULL && ns_content_same(tx, i, successor) > 0;
 }
 
 /* Make `t` keep the inode, which loses its last name. */
@@ -231,9 +210,8 @@ static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_
                        const struct ns_inode *i, const struct ns_inode *successor,
                        struct trash_record *t)
 {
-    const bool is_twin = is_replaced_by_twin(tx, i, successor);
     struct trash_inode kept = ns_trash_inode(tx, i->attr.ino);
-    bool is_turnover;
+    bool is_turnover = false;
 
     kept.removed_seq = t->seq;
     ns_trash_put_inode(tx, i->attr.ino, &kept);
@@ -241,13 +219,16 @@ static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_
         ns_age_replaced(tx, i, successor);
     t->flags = TRASH_F_KEPT;
     t->bytes = i->attr.content == NS_CONTENT_CHUNKS ? i->attr.data_bytes : 0;
-    is_turnover = note_loss(tx, s, &p->in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t);
+    if (s->classes.is_on)
+        hold_if_archived(p, t);
+    else
+        is_turnover = ns_old_trash_removed(tx, s, p, i, successor, t);
     if (i->attr.content != NS_CONTENT_NONE || S_ISREG(i->attr.mode))
         ns_trash_replaced(tx, s, i, successor != NULL ? successor->attr.ino : 0, false,
                           checks_videos(p) ? t : NULL);
-    if (checks_videos(p) && (!is_turnover || trash_is_older(tx->now, &i->attr)))
+    if (checks_videos(p) && !is_turnover)
         ns_trash_check_successor(tx, s, i, t);
-    ns_trash_enter(tx, s, p->in.policy, t);
+    ns_trash_enter(tx, s, p->policy, t);
 }
 
 void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
@@ -266,13 +247,13 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     guards = !ns_is_dir(&i) && is_guarded(tx, &p, &i);
     if (guards) { /* for its other names, and for the one that a restore gives it */
         ns_trash_protect(tx, &i, PX_MUTANT != 84);
-        p.in.policy = TRASH_POLICY_HOLD;
+        p.policy = TRASH_POLICY_HOLD;
     } else if (is_never_held(&p) && i.attr.nlink == 1 && ns_age_was_just_unlinked(tx, &i)) {
-        p.in.policy = TRASH_POLICY_AUTO; /* Of a file's names, the strictest decides. */
+        p.policy = TRASH_POLICY_AUTO; /* Of a file's names, the strictest decides. */
     }
     is_in_snapshot = !is_always_kept(tx, guards) && is_sealed(tx, &s, &p, ino);
     if (is_in_snapshot) { /* It raises no alarm, and keeps its history under any other name. */
-        p.in.policy = TRASH_POLICY_NO_HOLD;
+        p.policy = TRASH_POLICY_NO_HOLD;
         mark_ordinary(tx, ino);
     } else if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino))) {
         return;
@@ -306,7 +287,7 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
     ns_trash_place(tx, from, i->attr.mode, &old);
     ns_trash_place(tx, to, i->attr.mode, &new);
     if (is_guarded(tx, &old, i) && PX_MUTANT != 85)
-        ns_trash_protect(tx, i, new.in.policy != TRASH_POLICY_HOLD);
+        ns_trash_protect(tx, i, new.policy != TRASH_POLICY_HOLD);
     is_new = !is_logged(tx, &old, i->attr.ino);
     if (is_new && !is_sealed(tx, &s, &old, i->attr.ino)) {
         ns_trash_added(tx, to, i);
@@ -315,7 +296,8 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
     if (!new.is_ordinary)
         mark_ordinary(tx, i->attr.ino);
     ns_age_renamed(tx, i, &old.at, &new.at);
-    ns_trash_received(tx, &s, &new.in, is_new ? NULL : &old.in, new_bytes(tx, i));
+    if (!s.classes.is_on)
+        ns_old_trash_moved(tx, &s, is_new ? NULL : &old, &new, i);
     ns_trash_occupy(tx, &s, to, i);
     t = record_of(tx, &s, TRASH_RENAMED, i);
     t.place = old.at;
@@ -355,21 +337,6 @@ static bool was_just_rewritten(struct ns_tx *tx, const struct ns_inode *i)
     return (uint64_t)tx->now.s - (uint64_t)i->attr.mtime.s <
                (uint64_t)TRASH_LOSS_SLOTS * TRASH_LOSS_SLOT_S &&
            ns_trash_inode(tx, i->attr.ino).versions > 0;
-}
-
-/* Return the bytes that the SWAP adds to its subtree. */
-static uint64_t swapped_bytes(const struct ns_tx *tx, const struct ns_entry *e,
-                              const struct ns_inode *i)
-{
-    if (e->keep_times && trash_is_older(tx->now, &i->attr))
-        return 0;
-    if ((e->flags & NS_SWAP_CONTINUES) == 0 && !is_append(e, i) &&
-        i->attr.content == NS_CONTENT_CHUNKS && e->content.released_count < i->chunks)
-        return 0; /* Only a part was rewritten. */
-    if ((e->flags & NS_SWAP_CONTINUES) == 0 && !is_append(e, i))
-        return e->content.data_bytes;
-    return e->content.data_bytes > i->attr.data_bytes ? e->content.data_bytes - i->attr.data_bytes
-                                                      : 0;
 }
 
 bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e)
@@ -418,24 +385,6 @@ static bool continues_additions(struct ns_tx *tx, const struct trash_state *s,
     return continues;
 }
 
-/* Whether the new content is known to equal the old one. */
-static bool has_same_bytes(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
-{
-    return ns_trash_has_guard(tx) && ns_content_is(tx, i, &e->content) > 0;
-}
-
-/* Only a video counts with just the bytes that were overwritten: if these few make it unreadable,
- * its replacement is held for that. */
-static uint64_t overwritten_bytes(struct ns_tx *tx, const struct ns_entry *e,
-                                  const struct ns_inode *i)
-{
-    const uint64_t kept_256ths = (e->flags & NS_SWAP_KEPT_MASK) >> NS_SWAP_KEPT_SHIFT;
-
-    if (!ns_trash_has_guard(tx) || kept_256ths == 0 || ns_trash_video_ms(tx, i) == 0)
-        return i->attr.data_bytes;
-    return i->attr.data_bytes - i->attr.data_bytes / 256 * kept_256ths;
-}
-
 /* The writer's name says nothing about a file that has several, or was opened by a handle. If one
  * of them is in an archive, `p` becomes that place; `found` keeps its text. */
 static bool is_rewrite_guarded(struct ns_tx *tx, const struct ns_inode *i, struct ns_place *p,
@@ -457,32 +406,30 @@ static bool is_rewrite_guarded(struct ns_tx *tx, const struct ns_inode *i, struc
 static void log_version(struct ns_tx *tx, struct trash_state *s, const struct ns_entry *e,
                         const struct ns_inode *i, const struct ns_place *p)
 {
-    const bool is_repeated = was_just_rewritten(tx, i);
-    const bool is_same = has_same_bytes(tx, e, i);
+    const struct ns_rewrite rewrite = { .entry = e,
+                                        .is_loss = !only_adds(tx, e, i),
+                                        .is_append = is_append(e, i),
+                                        .is_repeated = was_just_rewritten(tx, i) };
     struct trash_record t = record_of(tx, s, TRASH_REWRITTEN, i);
-    bool is_loss = !only_adds(tx, e, i);
 
     t.place = p->at;
     t.flags = e->keep_times ? TRASH_F_MTIME_SET : 0;
-    if (!is_loss && i->attr.size > 0)
+    if (!rewrite.is_loss && i->attr.size > 0)
         t.flags |= TRASH_F_APPENDED;
     ns_trash_keep_version(tx, i, &t);
     ns_age_rewritten(tx, e, i, t.version_ino);
-    /* Before format 9, the bursts of a copy through NFS could only be guessed. */
-    if (!ns_trash_has_guard(tx) && p->in.policy == TRASH_POLICY_HOLD && !tx->is_restoring &&
-        is_append(e, i))
-        is_loss = i->attr.size > 0 && !is_repeated;
-    if (is_loss)
-        (void)note_loss(tx, s, &p->in, i, is_same ? 0 : overwritten_bytes(tx, e, i),
-                        i->attr.size > 0 && !is_repeated && !is_same, &t);
-    ns_trash_replaced(tx, s, i, i->attr.ino, is_append(e, i), checks_videos(p) ? &t : NULL);
-    ns_trash_enter(tx, s, p->in.policy, &t);
+    if (!s->classes.is_on)
+        ns_old_trash_rewritten(tx, s, p, i, &rewrite, &t);
+    else if (rewrite.is_loss)
+        hold_if_archived(p, &t);
+    ns_trash_replaced(tx, s, i, i->attr.ino, rewrite.is_append, checks_videos(p) ? &t : NULL);
+    ns_trash_enter(tx, s, p->policy, &t);
     append(tx, s, &t);
 }
 
 void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i)
 {
-    struct ns_place p = { .is_ordinary = true, .in = { { NS_INO_ROOT }, 1, TRASH_POLICY_INHERIT } };
+    struct ns_place p = { .is_ordinary = true, .policy = TRASH_POLICY_INHERIT };
     struct ns_item name_in_archive;
     struct trash_state s;
     struct ns_link link;
@@ -494,21 +441,21 @@ void ns_trash_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct
     if (e->name_len > 0 && ns_tx_find(tx, e->parent, e->name, e->name_len, &link) == 0 &&
         link.ino == i->attr.ino)
         ns_trash_place(tx, (struct ns_name){ e->parent, e->name, e->name_len }, i->attr.mode, &p);
-    if (s.days > 0 && p.is_ordinary && p.at.dir != 0)
-        ns_trash_received(tx, &s, &p.in, NULL, swapped_bytes(tx, e, i));
+    if (!s.classes.is_on)
+        ns_old_trash_written(tx, &s, &p, i, e, is_append(e, i));
     is_intermediate = (e->flags & NS_SWAP_CONTINUES) != 0 ||
                       (s.days > 0 && only_adds(tx, e, i) && continues_additions(tx, &s, i));
     needs_version = s.days > 0 && (!is_intermediate || has_missed_seal(tx, e));
     guards =
         needs_version && !only_adds(tx, e, i) && is_rewrite_guarded(tx, i, &p, &name_in_archive);
     if (guards)
-        p.in.policy = TRASH_POLICY_HOLD;
+        p.policy = TRASH_POLICY_HOLD;
     else if (ns_trash_has_ages(tx) && is_never_held(&p) && i->attr.nlink > 1)
-        p.in.policy = TRASH_POLICY_AUTO; /* Another of its names may have that. */
+        p.policy = TRASH_POLICY_AUTO; /* Another of its names may have that. */
     /* A file with several names may have an ordinary one that the writer has not used. */
     is_kept = is_always_kept(tx, guards) || i->attr.nlink != 1 || is_logged(tx, &p, i->attr.ino);
     if (needs_version && !is_kept && is_sealed(tx, &s, &p, i->attr.ino)) {
-        p.in.policy = TRASH_POLICY_NO_HOLD;
+        p.policy = TRASH_POLICY_NO_HOLD;
         is_kept = true;
     }
     if (needs_version && is_kept) {

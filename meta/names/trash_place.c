@@ -1,5 +1,4 @@
-/* Finds the path of a name, with the policy and the subtrees of its directory, in one walk to the
- * root. */
+/* Finds the path of a name, with the policy of its directory, in one walk to the root. */
 #include "meta/names/trash.h"
 
 #include <string.h>
@@ -19,24 +18,11 @@ enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *d
     return policy < 0 ? TRASH_POLICY_INHERIT : (enum trash_policy)policy;
 }
 
-/* A directory that was moved out of an archive takes the policy along. */
-static enum trash_policy policy_of(struct ns_tx *tx, const struct ns_inode *dir)
+enum trash_policy ns_trash_policy_of(struct ns_tx *tx, const struct ns_inode *dir)
 {
     const enum trash_policy own = ns_trash_own_policy(tx, dir);
 
     return own == TRASH_POLICY_INHERIT && ns_trash_is_protected(tx, dir) ? TRASH_POLICY_HOLD : own;
-}
-
-/* Pass a directory on the way up to the root. */
-static void subtrees_add(struct ns_subtrees *in, uint64_t dir, const struct ns_item *name)
-{
-    if (in->policy == TRASH_POLICY_INHERIT && trash_is_dated(name->name, name->name_len)) {
-        in->count = 0;
-        return;
-    }
-    memmove(in->dirs + 1, in->dirs, sizeof(in->dirs) - sizeof(in->dirs[0]));
-    in->dirs[0] = dir;
-    in->count += in->count < TRASH_SUBTREE_DEPTH;
 }
 
 /* Say whether a directory above was moved here from a place that has a trash. */
@@ -45,7 +31,7 @@ static bool was_moved_in(struct ns_tx *tx, uint64_t dir)
     struct ns_inode i;
 
     for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
-        if (ns_tx_dir(tx, dir, &i) < 0 || policy_of(tx, &i) != TRASH_POLICY_INHERIT ||
+        if (ns_tx_dir(tx, dir, &i) < 0 || ns_trash_policy_of(tx, &i) != TRASH_POLICY_INHERIT ||
             dir == NS_INO_ROOT)
             return false;
         if (ns_trash_inode(tx, dir).was_ordinary)
@@ -65,21 +51,19 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
     struct ns_item item;
 
     ret->at = (struct trash_place){ .dir = name.dir, .name = name.text, .name_len = name.len };
-    ret->in = (struct ns_subtrees){ .dirs = { NS_INO_ROOT } };
+    ret->policy = TRASH_POLICY_INHERIT;
     memcpy(ret->path + start, name.text, name.len);
     for (uint64_t depth = 0; depth <= tx->state.directories; depth++) {
-        const bool inherits = ns_trash_has_subtrees(tx) && ret->in.policy == TRASH_POLICY_INHERIT;
+        const bool inherits = ns_trash_has_subtrees(tx) && ret->policy == TRASH_POLICY_INHERIT;
 
         if (dir == NS_INO_INBOX || ns_tx_dir(tx, dir, &i) < 0)
             break;
         if (depth == 0)
             ret->at.dir_mtime = i.attr.mtime;
         if (inherits)
-            ret->in.policy = policy_of(tx, &i);
+            ret->policy = ns_trash_policy_of(tx, &i);
         if (dir == NS_INO_ROOT || ns_tx_item(tx, i.attr.parent, i.cookie, &item) < 0)
             break;
-        if (inherits)
-            subtrees_add(&ret->in, dir, &item);
         fits = fits && start > item.name_len;
         if (fits) {
             ret->path[--start] = '/';
@@ -90,11 +74,9 @@ void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct
     }
     ret->at.path = ret->path + start;
     ret->at.path_len = fits && dir == NS_INO_ROOT ? sizeof(ret->path) - start : 0;
-    if (ret->in.count == 0)
-        ret->in.dirs[ret->in.count++] = NS_INO_ROOT;
-    if (ret->in.policy == TRASH_POLICY_OFF && (tx->is_salvaging || was_moved_in(tx, name.dir)))
-        ret->in.policy = TRASH_POLICY_NO_HOLD;
-    has_trash = dir != NS_INO_INBOX && ret->in.policy != TRASH_POLICY_OFF;
+    if (ret->policy == TRASH_POLICY_OFF && (tx->is_salvaging || was_moved_in(tx, name.dir)))
+        ret->policy = TRASH_POLICY_NO_HOLD;
+    has_trash = dir != NS_INO_INBOX && ret->policy != TRASH_POLICY_OFF;
     ret->is_ordinary = has_trash && !has_temporary_name;
     ret->is_temporary = has_trash && has_temporary_name;
 }

@@ -3,8 +3,9 @@
 #include "common/base/assert.h"
 #include "common/base/file_kind.h"
 #include "meta/model/trash_guard.h"
-#include "meta/model/trash_subtree.h"
 #include <string.h>
+
+#define MASS_LOSS_FILES 20 /* are a loss, however many duplicates were removed beside them */
 
 enum trash_fate trash_fate_by_age(const struct trash_record *t, const struct trash_age *age)
 {
@@ -29,7 +30,7 @@ static bool is_mass_loss(struct trash_held *const *held, size_t count)
         if (held[n]->is_mass && held[n]->fate == TRASH_FATE_REACHABLE)
             reachable_bytes += held[n]->size;
     }
-    return lost_files >= TRASH_MASS_FILES_MIN || lost_bytes > reachable_bytes;
+    return lost_files >= MASS_LOSS_FILES || lost_bytes > reachable_bytes;
 }
 
 /* Whether one accident has probably taken both, so that its remedy must bring both back. */

@@ -1,10 +1,11 @@
 /* verdict_trash: the holds of the trash, its damaged files, its space, and a clock that is behind
  * its log. They are listed beside any other problem, because the damage may still be going on. */
 #include "common/base/time_span.h"
-#include "meta/model/trash_subtree.h"
 #include "meta/report/verdict_impl.h"
 #include <inttypes.h>
 #include <stdio.h>
+
+#define QUIET_SHARE 5 /* of the free space */
 
 static const char *hold_reason(const struct verdict_facts *f)
 {
@@ -144,7 +145,7 @@ void verdict_rule_held_space(const struct verdict_facts *f, struct problem_list 
 {
     /* During an alarm, this advice would release its files too. */
     if (f->trash_held_files > 0 || f->room_bytes == 0 ||
-        f->trash_quiet_bytes <= f->room_bytes / TRASH_MASS_SHARE)
+        f->trash_quiet_bytes <= f->room_bytes / QUIET_SHARE)
         return;
     problem_begin(p, VERDICT_OK, "held_space", "Held files take much of the free space");
     if (f->trash_quiet_last_copies > 0)

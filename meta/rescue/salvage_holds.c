@@ -201,7 +201,7 @@ static bool is_in_archive(struct ns_tx *tx, const struct trash_place *at, uint32
     if (at->dir == 0)
         return false;
     ns_trash_place(tx, (struct ns_name){ at->dir, at->name, at->name_len }, mode, &place);
-    return place.in.policy == TRASH_POLICY_HOLD;
+    return place.policy == TRASH_POLICY_HOLD;
 }
 
 static void decide_by_policy(struct marking *m, struct trash_record *t)

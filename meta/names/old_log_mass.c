@@ -1,5 +1,4 @@
-/* Replays the holds after mass changes of a trash without classes (meta/model/trash_standing.h).
- * The purges in such a log name no records, and so depend on them.
+/* The holds after mass changes in old logs (meta/names/old_log.h).
  *
  * Happy path: a loss is offered to the directories of its subtree, the deepest first, and ends at
  * the first whose history explains it. What the top directory cannot explain may begin a hold of
@@ -8,31 +7,71 @@
 
 #include "common/base/array.h"
 #include "common/base/err.h"
-#include "meta/names/trash_age.h"
+#include "meta/names/old_log_history.h"
+#include "meta/names/rules.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#define SUBTREE_DEPTH   3     /* deeper directories have no history */
 #define WHOLE_LIBRARY   0     /* in place of a directory */
 #define SIZE_NAMES_MAX  16384 /* a subtree with more is taken to be as large as the library */
 #define LOSSES_WINDOW_S ((int64_t)TRASH_LOSS_SLOTS * TRASH_LOSS_SLOT_S)
 
+/* ---- subtrees ---- */
+
+/* The directories whose history a change of a file belongs to, from the top of its subtree down,
+ * and the policy there. Without any such directory it is the root. */
+struct subtrees {
+    uint64_t dirs[SUBTREE_DEPTH];
+    unsigned count;
+    enum trash_policy policy;
+};
+
+/* Pass a directory on the way up to the root. */
+static void subtrees_add(struct subtrees *in, uint64_t dir, const struct ns_item *name,
+                         bool has_policy)
+{
+    if (!has_policy && trash_is_dated(name->name, name->name_len)) {
+        in->count = 0;
+        return;
+    }
+    memmove(in->dirs + 1, in->dirs, sizeof(in->dirs) - sizeof(in->dirs[0]));
+    in->dirs[0] = dir;
+    in->count += in->count < SUBTREE_DEPTH;
+}
+
+static struct subtrees subtrees_of(struct ns_tx *tx, const struct ns_place *p)
+{
+    struct subtrees in = { .dirs = { NS_INO_ROOT }, .policy = p->policy };
+    bool is_top = !ns_trash_has_subtrees(tx);
+    uint64_t dir = p->at.dir;
+    struct ns_item item;
+    struct ns_inode i;
+
+    for (uint64_t depth = 0; !is_top && depth <= tx->state.directories; depth++) {
+        if (dir == 0 || dir == NS_INO_INBOX || dir == NS_INO_ROOT)
+            break;
+        if (ns_tx_dir(tx, dir, &i) < 0 || ns_tx_item(tx, i.attr.parent, i.cookie, &item) < 0)
+            break;
+        is_top = ns_trash_policy_of(tx, &i) != TRASH_POLICY_INHERIT;
+        subtrees_add(&in, dir, &item, is_top);
+        dir = i.attr.parent;
+    }
+    if (in.count == 0)
+        in.dirs[in.count++] = NS_INO_ROOT;
+    return in;
+}
+
 /* ---- histories ---- */
 
-struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s)
+void ns_old_trash_note_time(const struct ns_tx *tx, const struct trash_state *s, bool is_first,
+                            struct trash_library *l)
 {
-    struct ns_key key = ns_key(NS_T_TRASH_LIBRARY);
-    struct trash_library l = { .first_seq = s->next_seq };
-    const bool is_new = ns_tx_load(tx, &key, &l) < 0;
-
-    if (tx->is_salvaging)
-        return l;
-    trash_library_advance(&l, tx->now);
-    if (is_new && s->made_hour != 0 && s->made_hour + TRASH_MADE_SLOTS > l.seen_s / 3600)
-        l.format_3_until_s = l.seen_s + UINT64_C(3600) * TRASH_MADE_SLOTS;
-    ns_tx_store(tx, &key, &l);
-    return l;
+    trash_library_advance(l, tx->now);
+    if (is_first && s->made_hour != 0 && s->made_hour + TRASH_MADE_SLOTS > l->seen_s / 3600)
+        l->format_3_until_s = l->seen_s + UINT64_C(3600) * TRASH_MADE_SLOTS;
 }
 
 static bool uses_format_3(struct ns_tx *tx, const struct trash_state *s)
@@ -68,24 +107,17 @@ static void history_store(struct ns_tx *tx, uint64_t dir, const struct trash_sub
     ns_tx_store(tx, &key, h);
 }
 
-static bool is_guessed(const struct ns_subtrees *in)
+static bool is_guessed(const struct subtrees *in)
 {
-    return in->policy <= TRASH_POLICY_AUTO && in->count > 0;
+    return in->policy <= TRASH_POLICY_AUTO;
 }
 
-void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *i)
-{
-    if (!s->classes.is_on && uses_format_3(tx, s))
-        trash_note_made(s, tx->now, &i->attr);
-}
-
-void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const struct ns_subtrees *to,
-                       const struct ns_subtrees *from, uint64_t bytes)
+/* Count new bytes in the subtrees of `to` that are not among those of `from`, which may be NULL. */
+static void receive(struct ns_tx *tx, const struct trash_state *s, const struct subtrees *to,
+                    const struct subtrees *from, uint64_t bytes)
 {
     struct trash_library l;
 
-    if (s->classes.is_on)
-        return;
     if (!ns_trash_has_subtrees(tx) || tx->is_restoring || bytes == 0 || !is_guessed(to))
         return;
     l = ns_trash_library(tx, s);
@@ -100,6 +132,55 @@ void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const stru
         if (trash_subtree_is_recorder(&h)) /* Its clips excuse no deletion beside it. */
             return;
     }
+}
+
+/* An imported file with its old time is no turnover. */
+static uint64_t new_bytes(const struct ns_tx *tx, const struct ns_inode *i)
+{
+    return S_ISREG(i->attr.mode) && !trash_is_older(tx->now, &i->attr) ? i->attr.data_bytes : 0;
+}
+
+void ns_old_trash_added(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                        const struct ns_inode *i)
+{
+    if (!tx->is_restoring && i->attr.nlink == 1 && uses_format_3(tx, s))
+        trash_note_made(s, tx->now, &i->attr);
+    ns_old_trash_moved(tx, s, NULL, p, i);
+}
+
+void ns_old_trash_moved(struct ns_tx *tx, const struct trash_state *s, const struct ns_place *from,
+                        const struct ns_place *to, const struct ns_inode *i)
+{
+    const struct subtrees target = subtrees_of(tx, to);
+    struct subtrees source = { .count = 0 };
+
+    if (from != NULL)
+        source = subtrees_of(tx, from);
+    receive(tx, s, &target, &source, new_bytes(tx, i));
+}
+
+/* Return the bytes that the SWAP adds to its subtree. */
+static uint64_t swapped_bytes(const struct ns_tx *tx, const struct ns_entry *e,
+                              const struct ns_inode *i, bool is_append)
+{
+    if (e->keep_times && trash_is_older(tx->now, &i->attr))
+        return 0;
+    if ((e->flags & NS_SWAP_CONTINUES) == 0 && !is_append && i->attr.content == NS_CONTENT_CHUNKS &&
+        e->content.released_count < i->chunks)
+        return 0; /* Only a part was rewritten. */
+    if ((e->flags & NS_SWAP_CONTINUES) == 0 && !is_append)
+        return e->content.data_bytes;
+    return e->content.data_bytes > i->attr.data_bytes ? e->content.data_bytes - i->attr.data_bytes
+                                                      : 0;
+}
+
+void ns_old_trash_written(struct ns_tx *tx, const struct trash_state *s, const struct ns_place *p,
+                          const struct ns_inode *i, const struct ns_entry *e, bool is_append)
+{
+    const struct subtrees target = subtrees_of(tx, p);
+
+    if (s->days > 0 && p->is_ordinary && p->at.dir != 0)
+        receive(tx, s, &target, NULL, swapped_bytes(tx, e, i, is_append));
 }
 
 /* ---- the size of a subtree ---- */
@@ -248,7 +329,7 @@ static void hold_if_mass(struct verdict *v, uint64_t lost_ino)
 }
 
 /* Say whether a directory below the top of the subtree explains the loss. */
-static bool is_turnover_below(struct verdict *v, const struct ns_subtrees *in, uint64_t bytes,
+static bool is_turnover_below(struct verdict *v, const struct subtrees *in, uint64_t bytes,
                               bool is_older)
 {
     for (unsigned n = in->count; n-- > 1;) {
@@ -264,7 +345,7 @@ static bool is_turnover_below(struct verdict *v, const struct ns_subtrees *in, u
     return false;
 }
 
-static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const struct ns_inode *i,
+static bool subtree_lost(struct verdict *v, const struct subtrees *in, const struct ns_inode *i,
                          uint64_t lost_bytes, bool is_older, struct trash_record *t)
 {
     struct ns_key origin = ns_key_u64(NS_T_TRASH_ORIGIN, t->seq);
@@ -291,9 +372,12 @@ static bool subtree_lost(struct verdict *v, const struct ns_subtrees *in, const 
     return v->origin.is_turnover && trash_subtree_is_active(&v->top);
 }
 
-bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                         const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                         struct trash_record *t)
+/* `t` is about to be logged for the loss of the content of `i`, of which `lost_bytes` are really
+ * gone: begin a hold if the last hour is unusual, and mark `t` if it is held. Without `counts` it
+ * begins none. True: it is turnover. */
+static bool guess_mass(struct ns_tx *tx, struct trash_state *s, const struct subtrees *in,
+                       const struct ns_inode *i, uint64_t lost_bytes, bool counts,
+                       struct trash_record *t)
 {
     const bool obeys_policy = !tx->is_restoring || ns_trash_holds_undone(tx);
     struct verdict v = { .tx = tx, .s = s };
@@ -311,7 +395,7 @@ bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct n
         uint64_t first = trash_note_loss(s, tx->now, &i->attr, t->seq, tx->state.logical_bytes);
 
         if (first != 0)
-            ns_trash_hold_from(tx, s, first);
+            ns_old_trash_hold_from(tx, s, first);
     }
     if (!ns_trash_has_subtrees(tx) || !is_guessed(in) || !trash_is_item(t))
         return false;
@@ -320,7 +404,50 @@ bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct n
                         counts && S_ISREG(i->attr.mode) && trash_is_older(tx->now, &i->attr), t);
 }
 
-void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq)
+bool ns_old_trash_removed(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                          const struct ns_inode *i, const struct ns_inode *successor,
+                          struct trash_record *t)
+{
+    /* The same bytes under the same name are no loss. */
+    const bool is_twin =
+        ns_trash_has_guard(tx) && successor != NULL && ns_content_same(tx, i, successor) > 0;
+    const struct subtrees in = subtrees_of(tx, p);
+
+    return guess_mass(tx, s, &in, i, is_twin ? 0 : i->attr.data_bytes, !is_twin, t) &&
+           !trash_is_older(tx->now, &i->attr);
+}
+
+/* Only a video counts with just the bytes that were overwritten: if these few make it unreadable,
+ * its replacement is held for that. */
+static uint64_t overwritten_bytes(struct ns_tx *tx, const struct ns_entry *e,
+                                  const struct ns_inode *i)
+{
+    const uint64_t kept_256ths = (e->flags & NS_SWAP_KEPT_MASK) >> NS_SWAP_KEPT_SHIFT;
+
+    if (!ns_trash_has_guard(tx) || kept_256ths == 0 || ns_trash_video_ms(tx, i) == 0)
+        return i->attr.data_bytes;
+    return i->attr.data_bytes - i->attr.data_bytes / 256 * kept_256ths;
+}
+
+void ns_old_trash_rewritten(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                            const struct ns_inode *i, const struct ns_rewrite *w,
+                            struct trash_record *t)
+{
+    const bool is_same = ns_trash_has_guard(tx) && ns_content_is(tx, i, &w->entry->content) > 0;
+    const bool is_first_loss = i->attr.size > 0 && !w->is_repeated;
+    const bool is_in_archive = p->policy == TRASH_POLICY_HOLD && !tx->is_restoring;
+    const struct subtrees in = subtrees_of(tx, p);
+    bool is_loss = w->is_loss;
+
+    /* Before format 9, the bursts of a copy through NFS could only be guessed. */
+    if (!ns_trash_has_guard(tx) && is_in_archive && w->is_append)
+        is_loss = is_first_loss;
+    if (is_loss)
+        (void)guess_mass(tx, s, &in, i, is_same ? 0 : overwritten_bytes(tx, w->entry, i),
+                         is_first_loss && !is_same, t);
+}
+
+void ns_old_trash_released(struct ns_tx *tx, uint64_t seq)
 {
     struct ns_key key = ns_key_u64(NS_T_TRASH_ORIGIN, seq), history;
     struct trash_origin origin;
@@ -335,89 +462,4 @@ void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq)
     h.hold_epoch = 0;
     memset(h.losses, 0, sizeof(h.losses));
     ns_tx_store(tx, &history, &h);
-}
-
-/* ---- the hold of cluster format 3 ---- */
-
-struct hold_change {
-    struct ns_tx *tx;
-    struct trash_state *s;
-    uint64_t hold_from;
-};
-
-static int recount_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                        size_t value_len)
-{
-    struct hold_change *c = arg;
-    const uint64_t before = c->s->hold_from;
-    struct trash_record t;
-    int r;
-
-    (void)kv_batch_find(c->tx->batch, key, key_len, &value, &value_len);
-    r = ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t);
-    if (r < 0)
-        return r;
-    trash_count(c->s, &t, -1);
-    c->s->hold_from = c->hold_from;
-    trash_count(c->s, &t, 1);
-    c->s->hold_from = before;
-    return 0;
-}
-
-void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq)
-{
-    struct ns_key from = ns_key_u64(NS_T_TRASH_LOG, seq != 0 ? seq : s->hold_from);
-    struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all);
-    struct hold_change c = { tx, s, seq };
-
-    (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, recount_item, &c));
-    s->hold_from = seq;
-}
-
-/* ---- releasing ---- */
-
-struct mass_release {
-    struct ns_tx *tx;
-    struct trash_state *s;
-    unsigned count;
-    bool has_policy_hold;
-};
-
-static int mass_release_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                             size_t value_len)
-{
-    struct mass_release *m = arg;
-    struct trash_record was, t;
-    int r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &was) : -VS_ECORRUPT;
-
-    if (r < 0 || !trash_is_item(&was))
-        return r;
-    m->has_policy_hold = m->has_policy_hold || (was.flags & TRASH_F_POLICY) != 0;
-    if ((was.flags & TRASH_F_MASS) == 0)
-        return 0;
-    t = was;
-    t.flags &= (uint8_t)~TRASH_F_MASS;
-    ns_trash_put(m->tx, m->s, &was, &t);
-    ns_trash_retain_from_now(m->tx, t.seq);
-    (void)ns_age_expect(m->tx, trash_kept_ino(&t));
-    ns_trash_release_subtree(m->tx, t.seq);
-    return ++m->count == TRASH_SCAN_MAX;
-}
-
-bool ns_trash_release_mass(struct ns_tx *tx, struct trash_state *s)
-{
-    struct ns_key all = ns_key(NS_T_TRASH_LOG);
-    struct mass_release m = { .tx = tx, .s = s };
-
-    if (ns_trash_has_subtrees(tx))
-        (void)ns_tx_keep_error(tx, ns_tx_scan(tx, &all, mass_release_item, &m));
-    if (m.count == TRASH_SCAN_MAX)
-        return true;
-    if (s->hold_from < TRASH_FROM_POLICY) /* Expiry does not pass this record. */
-        ns_trash_retain_from_now(tx, s->hold_from);
-    ns_trash_hold_from(tx, s, 0);
-    memset(s->losses, 0, sizeof(s->losses));
-    s->expire_from = s->yield_from = 0;
-    s->hold_from = m.has_policy_hold ? TRASH_FROM_POLICY : 0;
-    return false;
 }
