@@ -1,4 +1,4 @@
-/* trash_index: a ring of blocks of events, with three hash chains that lead from new events to old
+/* trash_index: a ring of blocks of events, with four hash chains that lead from new events to old
  * ones. Events are numbered from 1, and a chain ends where they are forgotten. */
 #include "meta/client/trash_index.h"
 #include "common/base/array.h"
@@ -14,8 +14,9 @@
 #define BLOCKS_MAX   (TRASH_INDEX_EVENTS_MAX / BLOCK_EVENTS)
 #define EVENTS_LEAST (256u << 10)
 #define BUCKETS      (1u << 17)
-#define KEYS         (TRASH_BY_NAME + 1)
-#define PATH_BITS    16   /* for each component */
+#define KEYS         (TRASH_BY_FOLDER + 1)
+#define PATH_BITS    16 /* for each component */
+#define PATH_DEPTH   (64 / PATH_BITS)
 #define PROBE_EVENTS 1024 /* are searched forwards for a first event */
 
 struct entry {
@@ -24,8 +25,9 @@ struct entry {
     uint32_t seq;    /* its low bits */
     uint32_t time_s; /* the latest of this record and all before it */
     uint32_t name;
-    uint32_t back[KEYS]; /* distance to the previous entry of the chain; 0: there is none */
+    uint8_t back[KEYS][3]; /* distance to the previous entry of the chain; 0: there is none */
 };
+static_assert(sizeof(struct entry) == 48 && TRASH_INDEX_EVENTS_MAX < 1u << 24);
 
 struct trash_index {
     struct meta_client *meta;
@@ -85,8 +87,31 @@ bool trash_path_may_be_within(uint64_t path, uint64_t folder)
     return true;
 }
 
+unsigned trash_path_depth(uint64_t path)
+{
+    unsigned depth = 0;
+
+    for (; path != 0; path >>= PATH_BITS)
+        depth++;
+    return depth;
+}
+
+uint64_t trash_path_shorten(uint64_t path, unsigned depth)
+{
+    return depth < PATH_DEPTH ? path & ((UINT64_C(1) << depth * PATH_BITS) - 1) : path;
+}
+
+uint64_t trash_path_move(uint64_t path, uint64_t from, uint64_t to)
+{
+    if (trash_path_depth(from) == PATH_DEPTH || trash_path_depth(to) == PATH_DEPTH || to == 0)
+        return to;
+    return to | path >> trash_path_depth(from) * PATH_BITS << trash_path_depth(to) * PATH_BITS;
+}
+
 static uint64_t *head_of(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name)
 {
+    if (key == TRASH_BY_FOLDER) /* A top folder has one chain. */
+        ino = (uint16_t)ino;
     return &x->heads[key][(vs_mix64(ino) + (key == TRASH_BY_NAME ? name : 0)) % BUCKETS];
 }
 
@@ -112,6 +137,33 @@ static void forget_oldest(struct trash_index *x)
         free(vs_take(block));
 }
 
+static void chain_add(struct trash_index *x, struct entry *e, enum trash_key key, uint64_t ino)
+{
+    uint64_t *head = head_of(x, key, ino, e->name);
+    const uint64_t back = *head >= x->first ? x->end - *head : 0;
+
+    for (size_t n = 0; n < sizeof(e->back[key]); n++)
+        e->back[key][n] = (uint8_t)(back >> 8 * n);
+    *head = x->end;
+}
+
+/* Return the number of the entry before the `n`th in its chain, or 0. */
+static uint64_t chain_previous(const struct entry *e, enum trash_key key, uint64_t n)
+{
+    const uint8_t *bytes = e->back[key];
+    const uint64_t back = bytes[0] | (uint64_t)bytes[1] << 8 | (uint64_t)bytes[2] << 16;
+
+    return back != 0 ? n - back : 0;
+}
+
+/* Return what TRASH_BY_FOLDER finds the entry by, or 0. */
+static uint64_t folder_key_of(const struct entry *e)
+{
+    if (e->is_dir && e->kind == TRASH_RENAMED)
+        return TRASH_MOVED_DIRECTORIES;
+    return e->loses || e->kind == TRASH_REWRITTEN ? e->path : 0;
+}
+
 static int entry_add(struct trash_index *x, const struct trash_record *t,
                      const struct trash_place *at, int links)
 {
@@ -132,12 +184,13 @@ static int entry_add(struct trash_index *x, const struct trash_record *t,
                          .seq = (uint32_t)t->seq,
                          .time_s = x->time_s,
                          .name = trash_index_name(x, at->name, at->name_len) };
-    for (unsigned key = 0; key < (links != 0 ? KEYS : 1); key++) {
-        uint64_t *head = head_of(x, key, key == TRASH_BY_INODE ? t->ino : e->dir, e->name);
-
-        e->back[key] = *head >= x->first ? (uint32_t)(x->end - *head) : 0;
-        *head = x->end;
+    chain_add(x, e, TRASH_BY_INODE, t->ino);
+    if (links != 0) {
+        chain_add(x, e, TRASH_BY_DIR, e->dir);
+        chain_add(x, e, TRASH_BY_NAME, e->dir);
     }
+    if (folder_key_of(e) != 0)
+        chain_add(x, e, TRASH_BY_FOLDER, folder_key_of(e));
     x->end++;
     return 0;
 }
@@ -241,6 +294,11 @@ static int forget_expired(struct trash_index *x, uint64_t next_seq)
     return r;
 }
 
+static uint64_t min_of(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
 static uint64_t max_of(uint64_t a, uint64_t b)
 {
     return a > b ? a : b;
@@ -298,7 +356,9 @@ int trash_index_update(struct trash_index *x, struct trash_window *ret)
                               max_of(x->oldest_seq, x->forgotten_seq + 1));
     x->complete_from = max_of(x->complete_from, x->state.classes.trim_from);
     ret->complete_from = x->complete_from;
-    ret->has_all = x->forgotten_seq < x->oldest_seq;
+    ret->indexed_from = 0;
+    if (x->forgotten_seq >= x->oldest_seq) /* Updates on other threads may forget some more. */
+        ret->indexed_from = min_of(x->forgotten_seq + 1 + x->events_max / 8, x->end_seq);
     return 0;
 }
 
@@ -338,6 +398,8 @@ uint64_t trash_index_cut(struct trash_index *x, int64_t time_s)
 
 static bool entry_matches(const struct entry *e, enum trash_key key, uint64_t ino, uint32_t name)
 {
+    if (key == TRASH_BY_FOLDER)
+        return trash_path_may_be_within(folder_key_of(e), ino);
     return (key == TRASH_BY_INODE ? e->ino : e->dir) == ino &&
            (key != TRASH_BY_NAME || e->name == name);
 }
@@ -364,7 +426,7 @@ int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, ui
             ret->count = ret->wants_first ? 0 : ret->count;
             r = event_add(x, n, ret);
         }
-        n = e->back[key] != 0 ? n - e->back[key] : 0;
+        n = chain_previous(e, key, n);
     }
     for (size_t n = 0; n < ret->count / 2; n++) {
         const struct trash_event newer = ret->v[n];

@@ -23,13 +23,21 @@ struct trash_events {
     bool wants_first; /* trash_index_find() returns only the first event */
 };
 
-enum trash_key { TRASH_BY_INODE, TRASH_BY_DIR, TRASH_BY_NAME };
+enum trash_key {
+    TRASH_BY_INODE,
+    TRASH_BY_DIR,
+    TRASH_BY_NAME,
+    /* The rewrites and lost names that may be within a trash_index_path() other than 0, without the
+     * renames of directories. Both events of those have TRASH_MOVED_DIRECTORIES for a path. */
+    TRASH_BY_FOLDER,
+};
+#define TRASH_MOVED_DIRECTORIES 2 /* The hash of a component is odd. */
 
 /* What an update has seen. */
 struct trash_window {
     struct trash_state state;
     uint64_t complete_from; /* the log and the index have every record from this seq on */
-    bool has_all;           /* the index has not forgotten a record that is still in the log */
+    uint64_t indexed_from;  /* the index may lack earlier records of the log; 0: it has all */
 };
 
 /* Return the number of events that an index holds on this machine. */
@@ -46,8 +54,8 @@ uint64_t trash_index_end(struct trash_index *x);
  * not ascend. 0: the index has forgotten that record. */
 uint64_t trash_index_cut(struct trash_index *x, int64_t time_s);
 
-/* Replace `ret` with the events from the seq `from` on, ascending, of the inode or directory `ino`.
- * `name` is for TRASH_BY_NAME. */
+/* Replace `ret` with the events from the seq `from` on, ascending, of the inode, directory or
+ * folder `ino`. `name` is for TRASH_BY_NAME. */
 int trash_index_find(struct trash_index *x, enum trash_key key, uint64_t ino, uint32_t name,
                      uint64_t from, struct trash_events *ret);
 /* Replace `ret` with the next events from the seq *from on, and advance that. Those of one record
@@ -59,5 +67,9 @@ uint32_t trash_index_name(const struct trash_index *x, const char *name, size_t 
 uint64_t trash_index_path(const struct trash_index *x, const char *path, size_t len);
 /* Say whether the hashed path may be this hashed folder, or below it. */
 bool trash_path_may_be_within(uint64_t path, uint64_t folder);
+unsigned trash_path_depth(uint64_t path);
+uint64_t trash_path_shorten(uint64_t path, unsigned depth);
+/* `path` is within the directory `from`. Return a folder that has it if that is at `to`. */
+uint64_t trash_path_move(uint64_t path, uint64_t from, uint64_t to);
 
 #endif

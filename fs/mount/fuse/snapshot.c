@@ -21,7 +21,9 @@ static void indexer_run(struct vs_worker *w)
     struct trash_window window;
 
     (void)w;
-    (void)trash_index_update(snapshots.index, &window); /* The next user gets the error. */
+    /* An index that nobody has used stays empty. The next user gets the error. */
+    if (trash_index_end(snapshots.index) > 1)
+        (void)trash_index_update(snapshots.index, &window);
 }
 
 int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns)

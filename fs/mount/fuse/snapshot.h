@@ -12,8 +12,8 @@
  */
 #define FUSE_POOL_SNAPSHOTS FUSE_POOL_REPORTS
 
-/* The index follows the log in the background, so that no user waits for a long one. It is updated
- * in `first_ns`, and then `pause_ns` after each update. */
+/* From its first use on, the index follows the log in the background. It is updated in `first_ns`,
+ * and then `pause_ns` after each update. */
 #define FUSE_INDEX_FIRST_NS (60 * VS_NS_PER_S)
 #define FUSE_INDEX_PAUSE_NS (600 * VS_NS_PER_S)
 int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns);

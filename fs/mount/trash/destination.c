@@ -376,3 +376,50 @@ struct trash_place destination_of(struct destinations *all, const struct trash_p
 {
     return place_find(all, recorded, true, 0);
 }
+
+/* ---- present paths ---- */
+
+/* Return the present place of the directory of `at`. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by DEPTH_MAX */
+static struct trash_place present_directory(struct plan *p, const struct trash_place *at,
+                                            unsigned depth)
+{
+    struct trash_place was = place_above(at), now, above;
+    struct plan_dir *d = was.path_len > 0 && depth < DEPTH_MAX ? plan_dir(p, at->dir) : NULL;
+
+    if (d == NULL)
+        return was;
+    if (is_same_text(d->present_of.path, d->present_of.path_len, was.path, was.path_len))
+        return d->present;
+    if (!dir_locate(p, d->ino, &was, 0, &now)) {
+        const struct trash_record *removed = d->removed;
+        const bool is_deleted = removed != NULL && (removed->flags & TRASH_F_KEPT) != 0;
+
+        now = was;
+        if (is_deleted &&
+            is_same_text(was.name, was.name_len, removed->place.name, removed->place.name_len)) {
+            now.dir = removed->place.dir;
+            above = present_directory(p, &now, depth + 1);
+            (void)place_below(p, &above, &now);
+        }
+    }
+    d->present_of = was;
+    d->present = now;
+    return now;
+}
+
+struct trash_place destination_present_place(struct plan *p, const struct trash_place *recorded,
+                                             char path[TRASH_PATH_BYTES_MAX])
+{
+    const struct trash_place dir = present_directory(p, recorded, 0);
+    struct trash_place now = *recorded;
+
+    if (dir.path_len == 0 || dir.path_len + 1 + now.name_len > TRASH_PATH_BYTES_MAX)
+        return now;
+    memcpy(path, dir.path, dir.path_len);
+    path[dir.path_len] = '/';
+    now.name = memcpy(path + dir.path_len + 1, now.name, now.name_len);
+    now.path = path;
+    now.path_len = dir.path_len + 1 + now.name_len;
+    return now;
+}

@@ -26,6 +26,10 @@ void destinations_close(struct destinations *all);
 
 /* Return the place that corresponds to a recorded one now. */
 struct trash_place destination_of(struct destinations *all, const struct trash_place *recorded);
+/* Return a recorded place with the path that destination_of() would give it, but plan nothing. The
+ * result may point into `path`. */
+struct trash_place destination_present_place(struct plan *p, const struct trash_place *recorded,
+                                             char path[TRASH_PATH_BYTES_MAX]);
 /* Return the directory at `to`. If there is none, plan to put `ino` there, or one like it. */
 uint64_t destination_directory(struct destinations *all, const struct trash_place *to,
                                uint64_t ino);

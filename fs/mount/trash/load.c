@@ -1,185 +1,21 @@
-/* load: loads the records that a command needs, so that it costs in proportion to its PATH and TIME
- * and not to the log.
+/* load: loads the records that a command needs (fs/mount/trash/selection.h).
  *
- * Happy path: the index selects the inodes whose records may matter, rather too many than too few,
- * and all records of those are read. If the index does not cover the log, all of it is loaded. */
+ * Happy path: all records of the selected inodes are read. They may lead to deleted directories
+ * and to restored versions, whose records the next round reads. */
 #include "common/base/array.h"
-#include "common/base/cleanup.h"
-#include "common/base/file_kind.h"
-#include "common/base/list.h"
-#include "fs/mount/trash/past/scope.h"
-#include "fs/mount/trash/plan.h"
+#include "fs/mount/trash/selection.h"
 #include "meta/model/record.h"
-#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define TEXTS_BYTES (1u << 20)
 
-struct selection {
-    struct plan *p;
-    uint64_t folder;    /* hash of PATH */
-    struct scope scope; /* of an undo, by the hashes of names */
-    uint8_t *bits;      /* one for each seq from `first` on; NULL: all are selected */
-    uint64_t first;
-    struct trash_events of_inode;
-    uint32_t last_part;   /* hash of the name in PATH */
-    uint64_t sibling_dir; /* the last one that select_siblings() has done */
-    uint8_t *texts;       /* free memory for the next records */
+struct loading {
+    struct selection s;
+    void *known_dirs; /* an inode set */
+    uint8_t *texts;   /* free memory for the next records */
     size_t texts_left;
 };
-
-/* ---- selecting ---- */
-
-static bool is_selected(const struct selection *s, uint64_t seq)
-{
-    return s->bits == NULL ||
-           (seq >= s->first &&
-            (s->bits[(seq - s->first) / CHAR_BIT] >> (seq - s->first) % CHAR_BIT & 1) != 0);
-}
-
-static int select_inode(struct selection *s, uint64_t ino)
-{
-    const struct trash_events *all = &s->of_inode;
-    int r = trash_index_find(s->p->index, TRASH_BY_INODE, ino, 0, 0, &s->of_inode);
-
-    for (size_t n = 0; n < all->count && all->v[n].seq < s->p->state.next_seq; n++) {
-        const uint64_t bit = all->v[n].seq - s->first;
-
-        /* A listing needs a new name only if it brings back a removed one. */
-        if (n > 0 || all->v[n].kind != TRASH_ADDED || s->p->q->verb != TRASH_LIST)
-            s->bits[bit / CHAR_BIT] |= (uint8_t)(1u << bit % CHAR_BIT);
-    }
-    return r;
-}
-
-static const char *last_part_of(const struct plan *p)
-{
-    const char *slash = memrchr(p->q->path, '/', p->path_len);
-
-    return slash != NULL ? slash + 1 : p->q->path;
-}
-
-static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
-{
-    return trash_index_name(vs_container_of(scope, struct selection, scope)->p->index, text, len);
-}
-
-/* With equal hashes this scope is larger than that of the planner, and never smaller. */
-static int scope_find(struct selection *s)
-{
-    struct plan *p = s->p;
-    struct trash_events page = { 0 }, events = { 0 };
-    struct past_name *names;
-    uint64_t at = p->cut;
-    int r = 0;
-
-    while (r == 0 && (r = trash_index_next(p->index, &at, &page)) == 0 && page.count > 0)
-        for (size_t n = 0; r == 0 && n < page.count; n++)
-            if ((page.v[n].is_dir || page.v[n].name == s->last_part) &&
-                (r = vs_array_room(events.v, events.count, events.cap)) == 0)
-                events.v[events.count++] = page.v[n];
-    names = plan_alloc(p, (events.count + 1) * sizeof(*names));
-    if (r == 0 && names != NULL) {
-        s->scope = (struct scope){ .live = &p->live, .names = names, .number_of = hash_of };
-        s->scope.name_count = past_names(events.v, events.count, names);
-        scope_open(&s->scope, p->q->path, p->path_len);
-    }
-    free(page.v);
-    free(events.v);
-    return r < 0 ? r : p->list.error;
-}
-
-static bool matters(struct selection *s, const struct trash_event *e)
-{
-    const uint32_t verb = s->p->q->verb;
-
-    if (e->is_dir && e->links < 0) /* The way to a file may lead through any directory. */
-        return true;
-    /* An attribute has no path, and content may have been written through another hard link. */
-    if (verb == TRASH_UNDO && !s->p->undoes_damage)
-        return e->seq >= s->p->cut && (e->links == 0 || scope_has_name(&s->scope, e->dir, e->name));
-    return (e->kind == TRASH_REMOVED || e->kind == TRASH_REWRITTEN ||
-            (e->kind == TRASH_RENAMED && verb == TRASH_RESTORE)) &&
-           trash_path_may_be_within(e->path, s->folder);
-}
-
-/* Whether the event takes the name in PATH from a file that may be a video, and have sidecars. */
-static bool may_lose_video(const struct selection *s, const struct trash_event *e)
-{
-    const struct plan *p = s->p;
-    enum file_kind kind;
-
-    if (p->q->verb != TRASH_RESTORE || e->is_dir || e->links >= 0 || e->name != s->last_part)
-        return false;
-    kind = file_kind_of(last_part_of(p), strlen(last_part_of(p)));
-    /* Its entry may have another name than its owner knew. */
-    if (kind != FILE_KIND_VIDEO && (kind != FILE_KIND_OTHER || p->q->id_count == 0))
-        return false;
-    return trash_path_may_be_within(e->path, s->folder);
-}
-
-/* Select the files that were deleted beside a video. */
-static int select_siblings(struct selection *s, const struct trash_event *video)
-{
-    struct trash_events events = { 0 };
-    int r;
-
-    if (video->dir == s->sibling_dir)
-        return 0;
-    s->sibling_dir = video->dir;
-    r = trash_index_find(s->p->index, TRASH_BY_DIR, video->dir, 0, 0, &events);
-    for (size_t n = 0; r == 0 && n < events.count; n++) {
-        const struct trash_event *e = &events.v[n];
-
-        if (e->kind == TRASH_REMOVED && e->seq < s->p->state.next_seq && !is_selected(s, e->seq))
-            r = select_inode(s, e->ino);
-    }
-    free(events.v);
-    return r;
-}
-
-static int select_event(struct selection *s, const struct trash_event *e)
-{
-    int r = 0;
-
-    if (e->seq >= s->p->state.next_seq)
-        return 0;
-    if (!is_selected(s, e->seq) && matters(s, e))
-        r = select_inode(s, e->ino);
-    return r == 0 && may_lose_video(s, e) ? select_siblings(s, e) : r;
-}
-
-static int select_records(struct selection *s)
-{
-    struct plan *p = s->p;
-    struct trash_events page = { 0 };
-    struct trash_place place;
-    struct ns_attr file;
-    uint64_t at = 0;
-    int r = trash_index_next(p->index, &at, &page);
-
-    s->first =
-        page.count > 0 && page.v[0].seq < p->state.next_seq ? page.v[0].seq : p->state.next_seq;
-    s->bits = plan_alloc(p, (p->state.next_seq - s->first) / CHAR_BIT + 1);
-    s->folder = trash_index_path(p->index, p->q->path, p->path_len);
-    s->last_part = trash_index_name(p->index, last_part_of(p), strlen(last_part_of(p)));
-    r = s->bits == NULL ? -ENOMEM : r;
-    if (r == 0 && p->q->verb == TRASH_UNDO && !p->undoes_damage)
-        r = scope_find(s);
-    if (r == 0 && p->q->verb == TRASH_RESTORE &&
-        plan_resolve(p, p->q->path, p->path_len, &place, &file) == 0)
-        r = select_inode(s, file.ino);
-    while (r == 0 && page.count > 0) {
-        for (const struct trash_event *e = page.v; r == 0 && e < page.v + page.count; e++)
-            r = select_event(s, e);
-        if (r == 0)
-            r = trash_index_next(p->index, &at, &page);
-    }
-    free(page.v);
-    free(s->of_inode.v);
-    scope_close(&s->scope);
-    return r < 0 ? r : s->scope.error;
-}
 
 /* ---- the cut of an undo ---- */
 
@@ -206,51 +42,160 @@ static int cut_find(struct plan *p)
 
 /* ---- loading ---- */
 
-static uint64_t next_selected(const struct trash_scan *scan, uint64_t seq)
-{
-    while (seq < scan->to && !is_selected(scan->arg, seq))
-        seq++;
-    return seq;
-}
-
 static int record_take(struct trash_scan *scan, const struct trash_record *t)
 {
-    struct selection *s = scan->arg;
-    struct plan *p = s->p;
+    struct loading *l = scan->arg;
+    struct plan *p = l->s.p;
 
-    if (p->q->verb == TRASH_RELEASE && trash_hold_of(&p->state, t) == TRASH_HOLD_NONE)
-        return 0;
-    if (s->texts_left < scan->len) {
-        s->texts_left = scan->len > TEXTS_BYTES ? scan->len : TEXTS_BYTES;
-        s->texts = plan_alloc(p, s->texts_left);
+    (void)t;
+    if (l->texts_left < scan->len) {
+        l->texts_left = scan->len > TEXTS_BYTES ? scan->len : TEXTS_BYTES;
+        l->texts = plan_alloc(p, l->texts_left);
     }
-    if (s->texts == NULL || vs_array_room(p->records, p->record_count, p->record_cap) < 0)
+    if (l->texts == NULL || vs_array_room(p->records, p->record_count, p->record_cap) < 0)
         return -ENOMEM;
-    memcpy(s->texts, scan->bytes, scan->len);
-    s->texts += scan->len;
-    s->texts_left -= scan->len;
-    return ns_record_decode(NS_T_TRASH_LOG, s->texts - scan->len, scan->len,
+    memcpy(l->texts, scan->bytes, scan->len);
+    l->texts += scan->len;
+    l->texts_left -= scan->len;
+    return ns_record_decode(NS_T_TRASH_LOG, l->texts - scan->len, scan->len,
                             &p->records[p->record_count++]);
+}
+
+static int take_if_held(struct trash_scan *scan, const struct trash_record *t)
+{
+    const struct loading *l = scan->arg;
+
+    return trash_hold_of(&l->s.p->state, t) != TRASH_HOLD_NONE ? record_take(scan, t) : 0;
+}
+
+static int take_if_new(struct trash_scan *scan, const struct trash_record *t)
+{
+    const struct loading *l = scan->arg;
+
+    return inode_set_has(&l->s.new_inodes, t->ino) ? record_take(scan, t) : 0;
+}
+
+static uint64_t next_selected(const struct trash_scan *scan, uint64_t seq)
+{
+    const struct selection *s = &((const struct loading *)scan->arg)->s;
+    size_t low = 0, high = s->seq_count;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (s->seqs[middle] < seq)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < s->seq_count ? s->seqs[low] : scan->to;
+}
+
+static int compare_seqs(const void *a, const void *b)
+{
+    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+static int compare_records(const void *a, const void *b)
+{
+    const struct trash_record *x = a, *y = b;
+
+    return compare_seqs(&x->seq, &y->seq);
+}
+
+static int load_new_inodes(struct loading *l)
+{
+    struct selection *s = &l->s;
+    struct trash_scan unindexed = { .to = s->indexed_from, .arg = l };
+    struct trash_scan indexed = { .to = s->p->state.next_seq,
+                                  .arg = l,
+                                  .next_wanted = next_selected };
+    int r = trash_log_scan(s->p->fs->meta, &unindexed, take_if_new);
+
+    if (r == 0 && s->seq_count > 0) {
+        qsort(s->seqs, s->seq_count, sizeof(*s->seqs), compare_seqs);
+        r = trash_log_scan(s->p->fs->meta, &indexed, record_take);
+    }
+    inode_set_clear(&s->new_inodes);
+    s->seq_count = 0;
+    return r;
+}
+
+/* ---- what the records lead to ---- */
+
+static int select_if_deleted(struct loading *l, uint64_t dir)
+{
+    const int r = dir != 0 ? inode_set_add(&l->known_dirs, dir) : 0;
+    struct ns_attr attr;
+
+    if (r <= 0)
+        return r;
+    if (plan_getattr(l->s.p, dir, &attr) == 0 && attr.nlink > 0)
+        return 0;
+    return selection_add(&l->s, dir);
+}
+
+static int select_related(struct loading *l, const struct trash_record *t)
+{
+    const bool may_be_file = t->kind == TRASH_REWRITTEN && (t->flags & TRASH_F_RESTORED) != 0;
+    int r = select_if_deleted(l, t->place.dir);
+
+    if (r == 0)
+        r = select_if_deleted(l, t->new_place.dir);
+    if (r == 0 && may_be_file && l->s.p->q->verb == TRASH_UNDO)
+        r = selection_add(&l->s, t->version_ino);
+    return r;
+}
+
+static int load_selection(struct loading *l)
+{
+    struct plan *p = l->s.p;
+    int r = 0;
+
+    while (r == 0 && (l->s.seq_count > 0 || l->s.new_inodes != NULL)) {
+        const size_t first = p->record_count;
+
+        r = load_new_inodes(l);
+        for (size_t n = first; r == 0 && n < p->record_count; n++)
+            r = select_related(l, &p->records[n]);
+    }
+    if (p->record_count > 0)
+        qsort(p->records, p->record_count, sizeof(*p->records), compare_records);
+    return r;
+}
+
+static int load_all_held(struct loading *l)
+{
+    struct plan *p = l->s.p;
+    struct trash_scan scan = { .arg = l };
+    const int r = trash_state_read(p->fs->meta, &p->state);
+
+    scan.to = p->state.next_seq;
+    return r < 0 ? r : trash_log_scan(p->fs->meta, &scan, take_if_held);
 }
 
 int plan_load(struct plan *p)
 {
-    struct selection s = { .p = p };
-    struct trash_window window = { .has_all = false };
-    struct trash_scan scan = { .arg = &s, .next_wanted = next_selected };
-    int r = p->q->verb == TRASH_RELEASE ? trash_state_read(p->fs->meta, &window.state)
-                                        : trash_index_update(p->index, &window);
+    const bool is_plain_undo = p->q->verb == TRASH_UNDO && !p->undoes_damage;
+    struct trash_window window = { .indexed_from = 0 };
+    struct loading l = { .s.p = p };
+    int r;
 
+    if (p->q->verb == TRASH_RELEASE && p->path_len == 0)
+        return load_all_held(&l);
+    r = trash_index_update(p->index, &window);
     p->state = window.state;
     p->oldest_snapshot_seq = window.complete_from;
+    l.s.indexed_from = window.indexed_from;
     if (r == 0 && p->q->verb == TRASH_UNDO)
         r = cut_find(p);
-    /* The index selects by recorded paths, and a granted folder may have had any. */
-    if (r == 0 && window.has_all && p->grant == NULL)
-        r = select_records(&s);
-    if (r < 0)
-        return r;
-    scan.from = s.first;
-    scan.to = p->state.next_seq;
-    return trash_log_scan(p->fs->meta, &scan, record_take);
+    if (r == 0)
+        r = is_plain_undo ? selection_add_changes(&l.s) : selection_add_losses(&l.s);
+    if (r == 0)
+        r = load_selection(&l);
+    inode_set_clear(&l.known_dirs);
+    selection_close(&l.s);
+    return r;
 }

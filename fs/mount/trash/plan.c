@@ -3,6 +3,7 @@
 #include "fs/mount/trash/plan.h"
 #include "common/base/err.h"
 #include "common/base/list.h"
+#include "fs/mount/trash/destination.h"
 #include "fs/mount/trash/snapshot/reach.h"
 #include "fs/mount/tree/file_acl.h"
 #include <search.h>
@@ -159,9 +160,40 @@ bool path_is_within(const char *path, size_t len, const char *folder, size_t fol
                                (len == folder_len || path[folder_len] == '/'));
 }
 
-bool plan_covers(const struct plan *p, const struct trash_place *at)
+/* A grant has given the records their present paths already. */
+static struct trash_place present_place(struct plan *p, const struct trash_place *at,
+                                        char path[TRASH_PATH_BYTES_MAX])
 {
-    return path_is_within(at->path, at->path_len, p->q->path, p->path_len);
+    return p->grant == NULL ? destination_present_place(p, at, path) : *at;
+}
+
+bool plan_covers(struct plan *p, const struct trash_place *at)
+{
+    char path[TRASH_PATH_BYTES_MAX];
+    struct trash_place now;
+
+    if (path_is_within(at->path, at->path_len, p->q->path, p->path_len))
+        return true;
+    now = present_place(p, at, path);
+    return path_is_within(now.path, now.path_len, p->q->path, p->path_len);
+}
+
+static bool has_requested_path(const struct plan *p, const struct trash_place *at)
+{
+    return at->path_len == p->path_len && memcmp(at->path, p->q->path, p->path_len) == 0;
+}
+
+bool plan_is_operand(struct plan *p, const struct trash_place *at)
+{
+    char path[TRASH_PATH_BYTES_MAX];
+    struct trash_place now;
+
+    if (p->path_len == 0)
+        return false;
+    if (has_requested_path(p, at))
+        return true;
+    now = present_place(p, at, path);
+    return has_requested_path(p, &now);
 }
 
 /* ---- directories ---- */

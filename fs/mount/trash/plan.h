@@ -18,6 +18,7 @@ struct plan_dir {
     uint64_t target;
     struct trash_place target_of, target_at; /* `target_at`: where that one is */
     bool is_restored;
+    struct trash_place present_of, present; /* a recorded path of it, and what that is now */
     bool has_mtime; /* whether `mtime` is known: that before the first change that is undone */
     struct ns_time mtime;
 };
@@ -80,7 +81,10 @@ void plan_add_dir_times(struct plan *p);
 
 /* Say whether the path is `folder` or below it. */
 bool path_is_within(const char *path, size_t len, const char *folder, size_t folder_len);
-bool plan_covers(const struct plan *p, const struct trash_place *at);
+/* Whether a recorded place is within PATH, or is PATH itself: by its path of that time, or by the
+ * one that renames of its directories have given it since. */
+bool plan_covers(struct plan *p, const struct trash_place *at);
+bool plan_is_operand(struct plan *p, const struct trash_place *at);
 
 /* `access` is a set of R_OK, W_OK and X_OK. */
 bool plan_permits(struct plan *p, const struct ns_attr *attr, unsigned access);
@@ -98,7 +102,7 @@ bool plan_may_change(struct plan *p, uint64_t dir, const struct trash_record *t)
 /* ---- fs/mount/trash/load.c ---- */
 
 /* Fill in `state`, `cut` and `records`. If a record of an inode is loaded, all of them are, except
- * for TRASH_RELEASE, which gets the held ones, and TRASH_LIST, which does not get the creation. */
+ * that TRASH_LIST may lack the creation, and a release of everything gets only the held ones. */
 int plan_load(struct plan *p);
 
 /* ---- fs/mount/trash/confine.c ---- */

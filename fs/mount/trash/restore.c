@@ -37,17 +37,12 @@ static bool is_copied_already(struct restore *r, const struct action *a)
     return false;
 }
 
-static bool is_path(const struct plan *p, const struct trash_place *at)
-{
-    return at->path_len == p->path_len && p->path_len > 0;
-}
-
 /* Return where the content of the record goes: to the name that its owner knew, if that is free.
  * Who asks for a file by another name, and not by its entry, gets that one. */
 static struct trash_place choose_place(struct restore *r, const struct trash_record *t,
                                        const struct trash_place *at)
 {
-    const bool is_asked_by_name = is_path(r->p, at) && r->p->q->id_count == 0;
+    const bool is_asked_by_name = plan_is_operand(r->p, at) && r->p->q->id_count == 0;
     const struct trash_place *own = at;
     struct trash_place to;
 
@@ -66,7 +61,7 @@ static void add_with_sidecars(struct restore *r, const struct action *a,
     const struct trash_place video = { .dir = at->dir,
                                        .name = a->to.name,
                                        .name_len = a->to.name_len };
-    const bool returns_alone = is_path(r->p, at) && a->kind == ACTION_LINK;
+    const bool returns_alone = plan_is_operand(r->p, at) && a->kind == ACTION_LINK;
 
     destination_add(&r->names, *a);
     if (returns_alone && a->status == ACTION_DUE && !a->is_numbered)
@@ -78,7 +73,7 @@ static bool restore_record(struct restore *r, const struct trash_record *t,
                            const struct trash_place *at)
 {
     struct plan *p = r->p;
-    const bool is_named = is_path(p, at);
+    const bool is_named = plan_is_operand(p, at);
     struct name_owner owner;
     struct trash_place to;
     struct action a;
@@ -135,10 +130,9 @@ static const struct trash_place *place_for(struct restore *r, const struct trash
     if (t->kind == TRASH_REWRITTEN && t->ino == r->file && t->size > 0 &&
         (t->flags & TRASH_F_RESTORED) == 0)
         return &r->file_at;
-    if (t->kind == TRASH_RENAMED && !S_ISDIR(t->mode) && t->place.path_len == p->path_len &&
-        p->path_len > 0 && plan_covers(p, &t->place) && plan_may_see(p, t) &&
-        plan_may_list(p, t->new_place.dir) && plan_getattr(p, t->ino, &attr) == 0 &&
-        attr.nlink == 0)
+    if (t->kind == TRASH_RENAMED && !S_ISDIR(t->mode) && plan_is_operand(p, &t->place) &&
+        plan_may_see(p, t) && plan_may_list(p, t->new_place.dir) &&
+        plan_getattr(p, t->ino, &attr) == 0 && attr.nlink == 0)
         return &t->place;
     return is_candidate(p, t) ? &t->place : NULL;
 }
@@ -212,7 +206,7 @@ static bool restore_videos(struct restore *r)
         const struct trash_record *t = &p->records[n];
         const struct trash_place *at = t->hold != TRASH_HOLD_NONE ? place_for(r, t) : NULL;
 
-        if (at != NULL && restore_video(r, t, at) && at->path_len == p->path_len)
+        if (at != NULL && restore_video(r, t, at) && plan_is_operand(p, at))
             return true;
     }
     return false;

@@ -146,11 +146,6 @@ static int follow_video(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e
     return 0;
 }
 
-static bool is_operand(const struct plan *p, const struct trash_place *at)
-{
-    return p->path_len > 0 && at->path_len == p->path_len && plan_covers(p, at);
-}
-
 void sidecars_follow_undo(struct plan *p)
 {
     const size_t count = p->list.count;
@@ -161,7 +156,7 @@ void sidecars_follow_undo(struct plan *p)
 
         if (a->kind != ACTION_MOVE || a->status != ACTION_DUE || !S_ISREG(a->record->mode))
             continue;
-        if (!is_operand(p, &a->from) && !is_operand(p, &a->to))
+        if (!plan_is_operand(p, &a->from) && !plan_is_operand(p, &a->to))
             continue;
         if (leads_others(&a->from) && leads_others(&a->to) && is_free(p, &a->to))
             (void)plan_check(p, vsfs_each_name(p->fs, a->from.dir, false, follow_video, &f));

@@ -165,6 +165,8 @@ static const char *action_error(const struct action *a)
     case -EMLINK:
     case -ESTALE:
         return "it was changed meanwhile; run the command again";
+    case -EFBIG:
+        return "it is too large to revert; `vstackfs trash restore` copies its earlier version";
     case -ETXTBSY:
         return "it is being written";
     case -EHOSTUNREACH:
@@ -175,7 +177,7 @@ static const char *action_error(const struct action *a)
 }
 
 /* Whether the action restores something at another path than the trash lists. */
-static bool has_new_path(const struct plan *p, const struct action *a)
+static bool has_new_path(struct plan *p, const struct action *a)
 {
     const struct trash_place *was = &a->record->place;
 
@@ -196,7 +198,7 @@ static void set_time(struct vs_json *j, const char *key, struct ns_time time)
     vs_json_set_text(j, key, text);
 }
 
-static void actions_json(const struct plan *p, struct vs_json *response)
+static void actions_json(struct plan *p, struct vs_json *response)
 {
     static const char *const words[] = { "restore", "remove", "rename", "restore",
                                          "restore", "revert", "xattr",  "attributes" };

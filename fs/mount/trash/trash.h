@@ -23,7 +23,7 @@ struct trash_caller {
     bool is_person; /* Paths are those of `.vstack/people`, and only the grants of `uid` count. */
 };
 
-/* Run a command, and add its results to `response` (TRASH_RULES.md). After an error `why` is
+/* Run a command, and add its results to `response` (TRASH_JSON.md). After an error `why` is
  * a sentence. */
 int trash_run(struct vsfs *fs, struct trash_index *index, const struct trash_caller *who,
               const struct trash_request *q, struct vs_json *response, char why[VS_WHY_BYTES]);

@@ -47,7 +47,7 @@ static int set_load(struct plan *p, uint64_t ino, struct id_set *ret, struct ns_
         qsort(ret->ids, ret->count, sizeof(*ret->ids), id_cmp);
     }
     content_put(c);
-    return r == 0 && ret->count > NS_RELEASED_MAX ? -EFBIG : r;
+    return r;
 }
 
 /* -EMLINK if another version of the file has one of these ids. */
@@ -107,9 +107,12 @@ int version_prepare(struct plan *p, const struct action *a, struct trash_version
             current.ids[only_current++] = current.ids[n];
     if (a->kind == ACTION_REVERT) {
         ret->current_id_count = only_current;
-        return 0;
+        return old.count > NS_RELEASED_MAX || only_current > NS_RELEASED_MAX ? -EFBIG : 0;
     }
-    r = only_current < current.count ? -EMLINK : check_alone(p, a->record, &old);
+    /* One with more ids than an entry takes is copied too. */
+    if (only_current < current.count || old.count > NS_RELEASED_MAX)
+        return -EMLINK;
+    r = check_alone(p, a->record, &old);
     return r < 0 ? r : check_unchanged(p, a->ino);
 }
 

@@ -111,10 +111,77 @@ static void a_file_does_not_follow_its_directory_into_a_hidden_one(void **state)
     delete_from_show(r);
     names_rig_mkdir(r, AT(r, ".Trash-1000"));
     trig_move(r, "show", ".Trash-1000/show");
+    assert_int_equal(listed(r, ".Trash-1000"), 0);
     trig_restore(r, "show");
     names_rig_check(r, AT(r, "show/1/a"), "first");
     names_rig_check(r, AT(r, "show/1/b"), "second");
     assert_false(trig_exists(r, ".Trash-1000/show/1/a"));
+}
+
+static void a_folder_is_known_by_its_new_name_and_its_old_one(void **state)
+{
+    struct names_rig *r = trig_start(state);
+
+    names_rig_mkdir(r, AT(r, "tv"));
+    names_rig_mkdir(r, AT(r, "new"));
+    names_rig_mkdir(r, AT(r, "new/show"));
+    names_rig_mkdir(r, AT(r, "new/show/extras"));
+    names_rig_put(r, AT(r, "new/show/extras/a"), "extra");
+    names_rig_put(r, AT(r, "new/show/e.mkv"), "video");
+    names_rig_put(r, AT(r, "new/show/e.en.srt"), "subtitles");
+    names_rig_put(r, AT(r, "new/show/private"), "private");
+    names_rig_put(r, AT(r, "new/other"), "other");
+    trig_move(r, "new/show/e.mkv", "new/show/e.mkv.locked");
+    trig_remove(r, "new/show/e.mkv.locked");
+    trig_remove(r, "new/show/e.en.srt");
+    trig_remove(r, "new/show/private");
+    trig_remove(r, "new/show/extras/a");
+    trig_remove(r, "new/other");
+    assert_int_equal(names_rmdir(r->fs, AT(r, "new/show/extras"), strlen("extras")), 0);
+    trig_move(r, "new", "newer");
+    trig_move(r, "newer/show", "tv/Show");
+    trig_move(r, "tv", "series");
+    assert_int_equal(listed(r, "new/show"), 5);
+    assert_int_equal(listed(r, "series"), 5);
+    assert_int_equal(listed(r, "series/Show/extras"), 2);
+    assert_int_equal(listed(r, "newer"), 1);
+
+    trig_restore(r, "series/Show/e.mkv");
+    names_rig_check(r, AT(r, "series/Show/e.mkv"), "video");
+    names_rig_check(r, AT(r, "series/Show/e.en.srt"), "subtitles");
+    assert_int_equal(trig_number(r, (struct trash_request){ .verb = TRASH_EMPTY },
+                                 "series/Show/private", "deleted"),
+                     1);
+    trig_restore(r, "series/Show/extras");
+    names_rig_check(r, AT(r, "series/Show/extras/a"), "extra");
+    assert_int_equal(listed(r, "series"), 0);
+    assert_int_equal(listed(r, ""), 1);
+    assert_false(trig_exists(r, "new"));
+}
+
+/* They are more than the selection follows one by one, and deeper than the index hashes. */
+static void many_folders_that_were_moved_in_bring_their_trash(void **state)
+{
+    static const char *const dirs[] = { "a", "a/b", "a/b/c", "a/b/c/d", "movies" };
+    struct names_rig *r = trig_start(state);
+    char from[64], to[64], file[80];
+
+    for (size_t n = 0; n < sizeof(dirs) / sizeof(dirs[0]); n++)
+        names_rig_mkdir(r, AT(r, dirs[n]));
+    for (unsigned n = 0; n < 100; n++) {
+        snprintf(from, sizeof(from), "%s/%u", dirs[n % 10 == 0 ? 3 : 1], n);
+        snprintf(to, sizeof(to), "movies/m%u", n);
+        snprintf(file, sizeof(file), "%s/sample", from);
+        names_rig_mkdir(r, AT(r, from));
+        names_rig_put(r, AT(r, file), "sample");
+        trig_remove(r, file);
+        trig_move(r, from, to);
+    }
+    assert_int_equal(listed(r, "movies"), 100);
+    assert_int_equal(listed(r, "movies/m10/sample"), 1);
+    trig_move(r, "movies", "a/b/c/d/movies");
+    assert_int_equal(listed(r, "a/b/c/d/movies"), 100);
+    assert_int_equal(listed(r, "a/b/c/d/movies/m11"), 1);
 }
 
 static void a_file_gets_the_name_that_its_owner_knew(void **state)
@@ -203,6 +270,8 @@ int main(void)
         NAMES_TEST(a_file_returns_into_its_directory_after_that_has_moved),
         NAMES_TEST(a_deleted_directory_returns_into_its_renamed_parent),
         NAMES_TEST(a_file_does_not_follow_its_directory_into_a_hidden_one),
+        NAMES_TEST(a_folder_is_known_by_its_new_name_and_its_old_one),
+        NAMES_TEST(many_folders_that_were_moved_in_bring_their_trash),
         NAMES_TEST(a_file_gets_the_name_that_its_owner_knew),
         NAMES_TEST(a_video_returns_with_its_own_sidecars),
         NAMES_TEST(the_sidecars_that_were_renamed_with_a_video_follow_its_undo),
