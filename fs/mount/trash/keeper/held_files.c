@@ -6,10 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define LOOK_BACK_RECORDS 4096 /* at first; it grows fourfold */
+
 struct update {
     struct held_files *list;
     const struct trash_state *state;
-    size_t known; /* So many of the list are from before this scan, and sorted. */
+    size_t known;       /* So many of the list are from before this scan, and sorted. */
+    uint64_t first_new; /* All records from this one on are read. */
     bool rereads_ages;
 };
 
@@ -110,11 +113,10 @@ static uint64_t next_known_or_new(const struct trash_scan *scan, uint64_t seq)
 {
     const struct update *u = scan->arg;
     const size_t n = position_of(u->list, u->known, seq);
-    const uint64_t first_new = u->list->state.next_seq;
 
-    if (seq >= first_new)
+    if (seq >= u->first_new)
         return seq;
-    return n < u->known ? u->list->v[n]->seq : first_new;
+    return n < u->known && u->list->v[n]->seq < u->first_new ? u->list->v[n]->seq : u->first_new;
 }
 
 static int compare_seqs(const void *a, const void *b)
@@ -125,16 +127,16 @@ static int compare_seqs(const void *a, const void *b)
     return (x->seq > y->seq) - (x->seq < y->seq);
 }
 
-static int scan_log(struct update *u, bool reads_all)
+static int scan_log(struct update *u)
 {
-    struct trash_scan scan = { .to = u->state->next_seq, .arg = u };
+    struct trash_scan scan = { .to = u->state->next_seq,
+                               .arg = u,
+                               .next_wanted = next_known_or_new };
     struct held_files *l = u->list;
     size_t kept = 0;
     int r;
 
     u->known = l->count;
-    if (!reads_all)
-        scan.next_wanted = next_known_or_new;
     r = trash_log_scan(l->fs->meta, &scan, record_visit);
     for (size_t n = 0; n < l->count; n++) {
         struct held_file *f = held_file_at(l, n);
@@ -161,10 +163,15 @@ int held_files_update(struct held_files *l, const struct trash_state *s)
         held_files_clear(l);
     /* With a release, another mount may have marked some as expected. */
     u.rereads_ages = s->held_files < l->state.held_files;
+    u.first_new = l->count > 0 ? l->state.next_seq : s->next_seq;
     if (s->held_files > 0)
-        r = scan_log(&u, false);
-    if (r == 0 && l->count < s->held_files) /* A hold also covers earlier records. */
-        r = scan_log(&u, true);
+        r = scan_log(&u);
+    /* A hold also covers earlier records. */
+    for (uint64_t back = LOOK_BACK_RECORDS; r == 0 && l->count < s->held_files && u.first_new > 0;
+         back *= 4) {
+        u.first_new = u.first_new > back ? u.first_new - back : 0;
+        r = scan_log(&u);
+    }
     l->state = *s;
     return r;
 }

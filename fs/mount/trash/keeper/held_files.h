@@ -2,7 +2,7 @@
  * content.
  *
  * Happy path: an update reads the records that it knows, and the new end of the log. Only if that
- * does not give the number of held files is the whole log read. Failure: content counts as lost
+ * does not give the number of held files does it read further back. Failure: content counts as lost
  * unless there is evidence to the contrary.
  *
  * Threads: one at a time; the functions block. */
@@ -54,8 +54,9 @@ int held_search_successors(struct held_files *l);
 int held_search_alarm_successors(struct held_files *l);
 /* Walk the library for the content that is still lost. */
 int held_search_library(struct held_files *l);
-/* Set `is_superseded`, so that a remedy goes back to the loss of the last copy, and no further. */
-void held_search_later_alarms(struct held_files *l);
+/* Set `is_superseded`, so that a remedy goes back to the loss of the last copy, and no further.
+ * Returns how many pairs of files it has compared. */
+uint64_t held_search_later_alarms(struct held_files *l);
 /* Whether two held files have the same bytes. */
 bool held_search_is_twin(struct held_files *l, struct held_file *a, struct held_file *b);
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* It ends a search among very many files of one size, such as an image sequence. */
+/* It ends a search among very many versions of one file. */
 #define COMPARISONS_MAX 100000000
 
 static bool has_fingerprint(struct held_files *l, struct held_file *f)
@@ -168,25 +168,124 @@ static bool is_probable_loss(const struct trash_held *h)
     return h->is_alarm && h->fate == TRASH_FATE_LOST;
 }
 
-void held_search_later_alarms(struct held_files *l)
+/* The probable losses, sorted by something that a file shares with its substitute, then by seq. */
+struct losses {
+    struct held_files *list;
+    struct held_file **v;
+    size_t count;
+    int (*compare_keys)(const struct held_file *a, const struct held_file *b);
+    uint64_t comparisons;
+};
+
+static int compare_numbers(uint64_t a, uint64_t b)
 {
-    uint64_t comparisons = 0;
-    struct trash_alarm unused;
+    return (a > b) - (a < b);
+}
+
+static int compare_inodes(const struct held_file *a, const struct held_file *b)
+{
+    return compare_numbers(a->ino, b->ino);
+}
+
+static int compare_paths(const struct held_file *a, const struct held_file *b)
+{
+    return strcmp(a->held.path, b->held.path);
+}
+
+static int compare_sizes(const struct held_file *a, const struct held_file *b)
+{
+    return compare_numbers(a->held.size, b->held.size);
+}
+
+static int compare_contents(const struct held_file *a, const struct held_file *b)
+{
+    const int order = compare_sizes(a, b);
+
+    return order != 0 ? order : compare_numbers(a->print.crc, b->print.crc);
+}
+
+static int compare_losses(const void *a, const void *b, void *arg)
+{
+    const struct held_file *x = *(struct held_file *const *)a, *y = *(struct held_file *const *)b;
+    const int order = ((const struct losses *)arg)->compare_keys(x, y);
+
+    return order != 0 ? order : compare_numbers(x->held.seq, y->held.seq);
+}
+
+static void sort_losses(struct losses *all, typeof(all->compare_keys) compare_keys)
+{
+    all->compare_keys = compare_keys;
+    qsort_r((void *)all->v, all->count, sizeof(void *), compare_losses, all);
+}
+
+/* Look for the substitute of `f` among the later losses that equal `key`. */
+static void search_later_losses(struct losses *all, struct held_file *f,
+                                const struct held_file *key)
+{
+    size_t low = 0, end = all->count;
+
+    while (low < end) {
+        const size_t middle = low + (end - low) / 2;
+
+        if (all->compare_keys(all->v[middle], key) <= 0)
+            low = middle + 1;
+        else
+            end = middle;
+    }
+    while (end > 0 && !f->held.is_superseded && all->comparisons < COMPARISONS_MAX) {
+        struct held_file *later = all->v[--end];
+
+        if (all->compare_keys(later, key) != 0 || later->held.seq <= f->held.seq)
+            break;
+        if (!trash_has_passed(f->held.time, later->held.time, TRASH_SETTLE_S))
+            break; /* One accident has taken both. */
+        all->comparisons++;
+        f->held.is_superseded = was_substitute(all->list, f, later);
+    }
+}
+
+static void search_equal_losses(struct losses *all, typeof(all->compare_keys) compare_keys)
+{
+    sort_losses(all, compare_keys);
+    for (size_t n = 0; n < all->count && !all->list->is_stopping; n++)
+        search_later_losses(all, all->v[n], all->v[n]);
+}
+
+/* Only files that have the size of another one need a fingerprint. */
+static void load_fingerprints(struct losses *all)
+{
+    sort_losses(all, compare_sizes);
+    for (size_t n = 1; n < all->count && !all->list->is_stopping; n++)
+        if (compare_sizes(all->v[n - 1], all->v[n]) == 0 && has_fingerprint(all->list, all->v[n]))
+            (void)has_fingerprint(all->list, all->v[n - 1]);
+}
+
+uint64_t held_search_later_alarms(struct held_files *l)
+{
+    VS_AUTO_FREE struct held_file **v = (struct held_file **)calloc(l->count + 1, sizeof(void *));
+    struct losses all = { .list = l, .v = v };
+    struct trash_alarm alarm;
+    bool is_one_accident = true;
 
     for (size_t n = 0; n < l->count; n++)
         l->v[n]->is_superseded = false;
-    trash_alarm_decide(l->v, l->count, &unused);
-    for (size_t n = 0; n < l->count && comparisons < COMPARISONS_MAX && !l->is_stopping; n++) {
-        struct trash_held *h = l->v[n];
-
-        for (size_t k = l->count - 1; k > n && is_probable_loss(h) && !h->is_superseded; k--) {
-            if (!trash_has_passed(h->time, l->v[k]->time, TRASH_SETTLE_S))
-                break; /* One accident has taken both. */
-            comparisons++;
-            h->is_superseded = is_probable_loss(l->v[k]) &&
-                               was_substitute(l, held_file_at(l, n), held_file_at(l, k));
-        }
+    trash_alarm_decide(l->v, l->count, &alarm);
+    for (size_t n = 0; v != NULL && n < l->count; n++) {
+        if (!is_probable_loss(l->v[n]))
+            continue;
+        v[all.count++] = held_file_at(l, n);
+        if (trash_has_passed((struct ns_time){ .s = alarm.since_s }, l->v[n]->time, TRASH_SETTLE_S))
+            is_one_accident = false;
     }
+    if (is_one_accident)
+        return 0;
+    search_equal_losses(&all, compare_inodes);
+    for (size_t n = 0; n < all.count; n++)
+        search_later_losses(&all, v[n], &(struct held_file){ .ino = v[n]->substitute.ino });
+    search_equal_losses(&all, compare_paths);
+    load_fingerprints(&all);
+    search_equal_losses(&all, compare_contents);
+    return all.comparisons;
 }
 
 /* ---- the whole library ---- */
@@ -204,6 +303,7 @@ int held_search_library(struct held_files *l)
 {
     VS_AUTO_FREE struct twin_wanted *wanted = calloc(l->count + 1, sizeof(*wanted));
     size_t count = 0;
+    int r;
 
     if (wanted == NULL)
         return -ENOMEM;
@@ -215,5 +315,8 @@ int held_search_library(struct held_files *l)
                 .size = f->held.size, .ino = f->kept_ino, .owner = f, .print = f->print
             };
     }
-    return twin_search_run(l->fs, wanted, count, &l->is_stopping, note_twin, NULL);
+    r = twin_search_run(l->fs, wanted, count, &l->is_stopping, note_twin, NULL);
+    for (size_t n = 0; n < count; n++) /* The next search need not load them again. */
+        ((struct held_file *)wanted[n].owner)->print = wanted[n].print;
+    return r;
 }

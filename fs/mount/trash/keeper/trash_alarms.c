@@ -64,7 +64,7 @@ static int reuse_result(struct trash_alarms *a)
     r = held_search_alarm_successors(l);
     if (r < 0)
         return r;
-    held_search_later_alarms(l);
+    (void)held_search_later_alarms(l);
     VS_LOCK_SCOPE(&a->result_lock);
     trash_alarm_decide(l->v, l->count, &a->result);
     return 0;
@@ -89,7 +89,7 @@ static int refresh(struct trash_alarms *a, enum trash_alarms_age age)
     if (r == 0)
         r = held_search_library(l);
     if (r == 0)
-        held_search_later_alarms(l);
+        (void)held_search_later_alarms(l);
     took_ns = vs_now_ns(&vs_clock_system) - began_ns;
     a->reuse_until_ns = 0;
     if (r < 0)

@@ -12,6 +12,7 @@ struct twin_wanted {
     void *owner;
     struct fingerprint print; /* Unless it has a size, it is loaded when it is needed. */
     bool is_satisfied;        /* The callback sets it to get no further twins. */
+    bool is_loaded;           /* private */
 };
 
 /* `is_certain`: both have a SHA-256. */
