@@ -13,8 +13,9 @@ CORRUPTION_DAYS = 16
 def ransomware(home, lost):
     style = home.dice.choice(('in place', 'renames first', 'new file'))
     for path in files_below(FAMILY) + files_below(ARCHIVE):
-        lost[path] = read(path)
-        noise = home.dice.randbytes(len(lost[path]))
+        noise = home.dice.randbytes(os.path.getsize(path))
+        if not os.path.basename(path).startswith('.~'):  # The trash has no history of such a temporary name.
+            lost[path] = read(path)
         if style == 'renames first':
             os.rename(path, path + '.lock')
         home.write(path if style == 'in place' else path + '.lock', noise)

@@ -12,8 +12,8 @@ from world import NotNow
 
 HOLIDAY_DAYS, FULL_DAYS, CAMERA_DAYS = 10, 6, 30
 NEARLY_FULL_BYTES = 200 << 20  # The trash yields below 256 MiB.
-KEPT_DAYS_MAX = 30 + 2 * HOLIDAY_DAYS + disasters.CORRUPTION_DAYS
-MIRROR_RUNS_MAX = KEPT_DAYS_MAX + 365 - 30  # Its disk has space for a year.
+KEPT_DAYS = 365  # by the trash, and by the mirror, whose disk has the space
+KEPT_DAYS_MAX = KEPT_DAYS + 2 * HOLIDAY_DAYS + disasters.CORRUPTION_DAYS
 
 
 def do(home, activity):
@@ -128,16 +128,24 @@ class Year:
             if not os.path.exists(copy) or read(copy) != self.home.damaged[path]:
                 raise Violation('the disaster has reached the mirror', path)
 
-    def check_expiry(self):
-        """Keeping everything would raise no alarm either."""
+    def deleted_episodes(self):
         entries = json.loads(self.home.must('vstackfs', 'trash', 'ls', '--json', activities.TV))['entries']
         # During a hold, deleted directories stay listed, because the path of a held file may lead through them.
-        due = [entry for entry in entries if 'hold' not in entry and entry['type'] != 'directory']
-        oldest_s = min((entry['time_s'] for entry in due), default=self.home.host.now())
-        if self.home.host.now() - oldest_s > KEPT_DAYS_MAX * DAY_S:
-            raise Violation('the trash does not expire', entries)
-        if self.home.settings.has_mirror and len(os.listdir(MIRROR + '/.vstackfs-mirror/kept')) > MIRROR_RUNS_MAX:
+        return [entry for entry in entries if 'hold' not in entry and entry['type'] != 'directory']
+
+    def check_expiry(self):
+        """Keeping everything would raise no alarm either. So the library runs on, unused, until all is due."""
+        home = self.home
+        if home.settings.has_mirror and len(os.listdir(MIRROR + '/.vstackfs-mirror/kept')) > KEPT_DAYS_MAX:
             raise Violation('the mirror does not expire', MIRROR)
+        home.write(activities.TV + '/last.mkv', home.video())
+        os.unlink(activities.TV + '/last.mkv')
+        for week in range(KEPT_DAYS_MAX // 7):
+            if week == KEPT_DAYS // 7 and not self.deleted_episodes():
+                raise Violation('the trash does not keep a year', activities.TV)
+            home.pass_hours(7 * 24)
+        if not home.wait_until(lambda: not self.deleted_episodes()):
+            raise Violation('the trash does not expire', self.deleted_episodes())
 
     def live(self):
         home = self.home

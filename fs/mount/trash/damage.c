@@ -1,12 +1,15 @@
 /* damage: plans `undo --damaged`, the remedy for an alarm.
  *
  * Happy path: the planner of an undo gets only the records of the alarm's files, each from its own
- * first damage on. A deleted directory of such a file returns with what was deleted along with it.
- * No name is removed: if two files need the same one, one of them gets a number. */
+ * first damage on, and those of what the same accident has taken. A deleted directory of such a
+ * file returns with what was deleted along with it. No name is removed: if two files need the same
+ * one, one of them gets a number. */
 #include "common/base/assert.h"
 #include "common/base/err.h"
+#include "common/base/file_kind.h"
 #include "fs/mount/trash/destination.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -24,6 +27,7 @@ struct damage {
     struct plan *p;
     struct destinations names;
     uint8_t *choices; /* enum choice, for each record of the plan */
+    void *stems;      /* tsearch(3) tree of struct stem */
 };
 
 static uint8_t *choice_of(const struct damage *d, const struct trash_record *t)
@@ -65,10 +69,19 @@ static bool has_only_versions(struct plan *p, const struct trash_record *version
     return true;
 }
 
-static const struct trash_record *next_archive_alarm(struct plan *p, const struct trash_record *t)
+/* ---- what the same accident has taken without an alarm ---- */
+
+/* The alarm's losses on either side of a record, during a walk through the log. */
+struct neighbours {
+    uint8_t flags; /* that such a loss must have */
+    const struct trash_record *before, *after;
+};
+
+static const struct trash_record *next_alarm(struct plan *p, const struct trash_record *t,
+                                             uint8_t flags)
 {
     for (; t < p->records + p->record_count; t++)
-        if ((t->flags & TRASH_F_POLICY) != 0 && is_wanted_alarm(p, t))
+        if ((t->flags & flags) == flags && is_wanted_alarm(p, t))
             return t;
     return NULL;
 }
@@ -89,33 +102,82 @@ static bool is_last_loss_of_name(const struct plan *p, const struct trash_record
     return true;
 }
 
-/* An archive's posters and .nfo files raise no alarm, but ransomware takes them too. One that is
- * still under its name may have been updated on purpose. */
-static bool is_missing_housekeeping(struct plan *p, const struct trash_record *t)
-{
-    const struct trash_place *own;
-    struct ns_attr file;
+/* A name in a directory without its last extension. An empty one marks a listed directory. */
+struct stem {
+    uint64_t dir;
+    const char *text;
+    size_t len;
+};
 
-    if ((t->flags & TRASH_F_POLICY) == 0 || !trash_is_item(t) || !plan_covers(p, &t->place))
-        return false;
-    own = accident_own_place(p, t);
-    if (!trash_is_housekeeping(own->name, own->name_len) || !plan_may_see(p, t))
-        return false;
-    if (plan_lookup(p, own->dir, own->name, own->name_len, &file) != -ENOENT)
-        return false;
-    return is_last_loss_of_name(p, t);
+static int compare_stems(const void *a, const void *b)
+{
+    const struct stem *x = a, *y = b;
+
+    if (x->dir != y->dir)
+        return x->dir < y->dir ? -1 : 1;
+    if (x->len != y->len)
+        return x->len < y->len ? -1 : 1;
+    return memcmp(x->text, y->text, x->len);
 }
 
-/* The archives' losses on either side of a record, during a walk through the log. */
-struct neighbours {
-    const struct trash_record *before, *after;
-};
+static int add_stem(struct damage *d, uint64_t dir, const char *text, size_t len)
+{
+    struct stem *s = plan_alloc(d->p, sizeof(*s) + len);
+
+    if (s == NULL)
+        return -ENOMEM;
+    *s = (struct stem){ dir, memcpy(s + 1, text, len), len };
+    return tsearch(s, &d->stems, compare_stems) != NULL ? 0 : -ENOMEM;
+}
+
+static int note_stem(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+{
+    (void)fs;
+    return add_stem(arg, dir, e->name, file_stem_bytes(e->name, e->name_len));
+}
+
+static void keep_stem(void *stem)
+{
+    (void)stem; /* The plan owns it. */
+}
+
+/* Whether its directory has this name with a further extension, as "a.srt.locked" for "a.srt". */
+static bool has_disguised_name(struct damage *d, const struct trash_place *own)
+{
+    const struct stem mark = { own->dir, "", 0 }, key = { own->dir, own->name, own->name_len };
+
+    if (tfind(&mark, &d->stems, compare_stems) == NULL) {
+        (void)plan_check(d->p, add_stem(d, own->dir, "", 0));
+        (void)plan_check(d->p, vsfs_each_name(d->p->fs, own->dir, false, note_stem, d));
+    }
+    return tfind(&key, &d->stems, compare_stems) != NULL;
+}
+
+/* Posters, subtitles and documents raise no alarm, but ransomware takes them too. One that is still
+ * under its name may have been updated on purpose, and outside an archive, one that is just gone
+ * may have been deleted on purpose. */
+static bool is_taken_along(struct damage *d, const struct trash_record *t, bool is_near_archive)
+{
+    struct plan *p = d->p;
+    const struct trash_place *own;
+    struct ns_attr file;
+    bool is_archives_own;
+
+    if (!trash_is_item(t) || t->place.dir == 0 || !plan_covers(p, &t->place) || !plan_may_see(p, t))
+        return false;
+    own = accident_own_place(p, t);
+    if (plan_lookup(p, own->dir, own->name, own->name_len, &file) != -ENOENT)
+        return false;
+    is_archives_own = is_near_archive && (t->flags & TRASH_F_POLICY) != 0 &&
+                      trash_is_housekeeping(own->name, own->name_len);
+    return (is_archives_own || has_disguised_name(d, own)) && is_last_loss_of_name(p, t);
+}
 
 static bool is_near_loss(struct plan *p, struct neighbours *n, const struct trash_record *t)
 {
     while (n->after != NULL && n->after < t) {
         n->before = n->after;
-        n->after = next_archive_alarm(p, n->before + 1);
+        n->after = next_alarm(p, n->before + 1, n->flags);
     }
     if (n->before != NULL && accident_has_both(t, n->before))
         return true;
@@ -125,7 +187,9 @@ static bool is_near_loss(struct plan *p, struct neighbours *n, const struct tras
 static void choose_records(struct damage *d)
 {
     struct plan *p = d->p;
-    struct neighbours losses = { .after = next_archive_alarm(p, p->records) };
+    struct neighbours all = { .after = next_alarm(p, p->records, 0) };
+    struct neighbours archived = { TRASH_F_POLICY, NULL,
+                                   next_alarm(p, p->records, TRASH_F_POLICY) };
 
     for (const struct trash_record *t = p->records; t < p->records + p->record_count; t++) {
         const struct trash_record *before = accident_previous(p, t);
@@ -135,7 +199,7 @@ static void choose_records(struct damage *d)
             continue;
         }
         if (!is_wanted_alarm(p, t) &&
-            !(is_near_loss(p, &losses, t) && is_missing_housekeeping(p, t)))
+            !(is_near_loss(p, &all, t) && is_taken_along(d, t, is_near_loss(p, &archived, t))))
             continue;
         p->damaged_files++;
         if (has_only_versions(p, t))
@@ -299,6 +363,7 @@ void plan_undo_damage(struct plan *p)
     if (d.choices == NULL)
         return;
     choose_records(&d);
+    tdestroy(d.stems, keep_stem);
     plan_undone(&d);
     plan_extracted(&d);
     plan_rest_of_directories(&d);

@@ -89,6 +89,31 @@ equal "the folder" "$(contents archive/film | sed 's|old archive/film/[a-z.]*|ol
     'fanart.jpg=updated|film.bin=old|film.nfo=old|poster.jpg=old'
 trash release >/dev/null
 
+echo "== outside an archive, the other files of ransomware return too, and one that was just deleted does not"
+run_hours 3
+old_files show/{e.srt,e.nfo,notes.txt,poster.jpg}
+cp "$sample" show/e.mkv && touch -d '2 months ago' show/e.mkv && described
+mv show/e.srt show/e.srt.lock && echo noise >show/e.srt.lock
+echo noise >show/e.nfo && mv show/e.nfo show/e.nfo.lock
+echo noise >show/notes.txt.lock && rm show/{notes.txt,poster.jpg}
+echo noise >show/e.mkv
+undo_as_advised
+same "$sample" show/e.mkv
+mv show/e.mkv show.mkv
+equal "the folder" "$(contents show)" 'e.nfo=old show/e.nfo|e.srt=old show/e.srt|notes.txt=old show/notes.txt|notes.txt.lock=noise'
+
+echo "== a newer take that an undo removes is a last copy, although the older one is as long"
+run_hours 3
+since=$(with_clock vs undo --since 0s --json family | jq -r .began)
+(head -c -100 "$sample" && printf 'take' && tail -c 96 "$sample") >show.mkv
+described
+run_hours 3
+with_clock vs undo --since "$since" show.mkv | finds 'newer content of 1 file'
+described
+run_hours 3
+equal "its class" "$(trash ls --json show.mkv | jq -r '.entries[-1].class')" last_copy
+rm show.mkv
+
 echo "== a held version returns although its damaged file has left the trash"
 run_hours 3
 cp "$sample" gone.mkv && touch -d '2 months ago' gone.mkv && described

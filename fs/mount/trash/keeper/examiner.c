@@ -89,7 +89,7 @@ static bool is_in_cache(struct turn *turn, uint64_t dir, int64_t written_s)
     return dir != 0 && written_s >= turn->cache_since_s;
 }
 
-/* What V-Stack's own command has removed is never a draft, a cache's file or turnover. */
+/* What V-Stack's own command has removed is never a draft, a cache's file, turnover or replaced. */
 static bool is_undone(const struct examination *e)
 {
     return e->record->standing.source == TRASH_SOURCE_UNDO;
@@ -241,6 +241,9 @@ static enum trash_source source_of(const struct examination *e)
 
 static struct trash_mark mark_of(struct examination *e)
 {
+    /* The older content that an undo has brought back is no successor. */
+    if (is_undone(e) && e->has_successor && e->verdict.item.class == RETENTION_REPLACED)
+        e->verdict.item.class = RETENTION_LAST_COPY;
     if (e->was_judged || is_undone(e) || e->age.is_expected)
         e->verdict.item.hold = RETENTION_HOLD_NONE;
     if (e->record->hold != TRASH_HOLD_NONE && e->verdict.item.class == RETENTION_ROUTINE)
