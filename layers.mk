@@ -157,6 +157,9 @@ ROOMS += meta/replica
 # Applying journal entries; lookups, listings and the change feed
 ROOMS += meta/names
 
+# Pure: the rates by which earlier releases guessed a mass change, for the replay of their logs
+ROOMS += meta/names/old_log
+
 # Durable storage of promises, accepted values and the ranges of reclaimed registers
 ROOMS += meta/acceptor
 

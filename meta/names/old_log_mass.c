@@ -7,7 +7,7 @@
 
 #include "common/base/array.h"
 #include "common/base/err.h"
-#include "meta/names/old_log_history.h"
+#include "meta/names/old_log/history.h"
 #include "meta/names/rules.h"
 
 #include <stdlib.h>

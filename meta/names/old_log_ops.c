@@ -3,7 +3,6 @@
 #include "meta/names/trash.h"
 
 #include "common/base/err.h"
-#include "meta/names/trash_age.h"
 
 #include <string.h>
 

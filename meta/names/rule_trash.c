@@ -13,7 +13,6 @@
 #include "meta/model/name.h"
 #include "meta/model/trash_op.h"
 #include "meta/names/trash.h"
-#include "meta/names/trash_age.h"
 
 #include <string.h>
 #include <sys/stat.h>

@@ -1,8 +1,7 @@
 /* trash: how the rules of the journal keep the trash (meta/model/trash.h).
  *
  * A rule reports each change of the library before it makes the change. While the trash is off that
- * does nothing. Functions without a result keep errors in `tx`.
- */
+ * does nothing. Functions without a result keep errors in `tx`. */
 #ifndef VS_META_NAMES_TRASH_H
 #define VS_META_NAMES_TRASH_H
 
@@ -84,6 +83,28 @@ int ns_trash_seal(struct ns_tx *tx, uint64_t *ret_seq);
 /* `e` is a SWAP of a deleted inode. Say whether TRASH_OP_REOPEN has allowed it. */
 bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e);
 
+/* ---- the age of regular files, from cluster format 10 on: meta/names/trash_age.c ---- */
+
+/* Its modification time is about to be set. */
+void ns_age_touched(struct ns_tx *tx, const struct ns_inode *i);
+/* `e` is a SWAP. `version_ino` keeps the old content, or is 0. */
+void ns_age_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i,
+                      uint64_t version_ino);
+/* `successor` takes the name that `old` has or had. */
+void ns_age_replaced(struct ns_tx *tx, const struct ns_inode *old,
+                     const struct ns_inode *successor);
+/* It loses an ordinary name, and keeps or gets another. `to` is NULL if that is unknown. */
+void ns_age_renamed(struct ns_tx *tx, const struct ns_inode *i, const struct trash_place *from,
+                    const struct trash_place *to);
+/* It loses one of several names, under the policy `auto`. */
+void ns_age_unlinked(struct ns_tx *tx, const struct ns_inode *i);
+/* Whether that has happened within the last day. */
+bool ns_age_was_just_unlinked(struct ns_tx *tx, const struct ns_inode *i);
+/* It comes back from the trash, so its next loss is a new one. */
+void ns_age_restored(struct ns_tx *tx, const struct ns_inode *i);
+/* The owner agrees to its loss. -ENOENT. */
+int ns_age_expect(struct ns_tx *tx, uint64_t ino);
+
 /* ---- holds: meta/names/trash_hold.c ---- */
 
 /* The content of `old` is replaced by that of the inode `successor`, and `t` is about to be logged
@@ -112,6 +133,8 @@ void ns_trash_check_successor(struct ns_tx *tx, const struct trash_state *s,
                               const struct ns_inode *i, struct trash_record *t);
 /* The record leaves the log. */
 void ns_trash_forget_vacated(struct ns_tx *tx, const struct trash_record *t);
+/* End all holds of a record: meta/names/rule_trash.c. */
+void ns_trash_release(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was);
 
 /* ---- classes: meta/names/trash_queue.c ---- */
 
@@ -142,11 +165,6 @@ struct trash_record ns_trash_purge_content(struct ns_tx *tx, struct trash_state 
                                            const struct trash_record *was, uint64_t *ids);
 /* Apply PURGE or DELETE. */
 int ns_trash_rule_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
-
-/* ---- releasing: meta/names/rule_trash.c ---- */
-
-/* End all holds of a record. */
-void ns_trash_release(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was);
 
 /* ---- records and content: meta/names/trash_keep.c ---- */
 

@@ -1,5 +1,7 @@
-/* trash_age: see the header. Most files are written once, and never get a record. */
-#include "meta/names/trash_age.h"
+/* Keeps struct trash_age (meta/model/trash_age.h). Most files are written once, and never get a
+ * record. */
+#include "meta/names/trash.h"
+
 #include "meta/names/rules.h"
 #include <sys/stat.h>
 

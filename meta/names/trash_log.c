@@ -9,7 +9,6 @@
 #include "common/base/err.h"
 #include "common/base/mutant.h"
 #include "meta/names/rules.h"
-#include "meta/names/trash_age.h"
 
 #include <string.h>
 #include <sys/stat.h>

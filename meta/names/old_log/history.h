@@ -1,4 +1,4 @@
-/* old_log_history: the rates by which earlier releases told a recorder's turnover from a mass
+/* history: the rates by which earlier releases told a recorder's turnover from a mass
  * change. Only meta/names/old_log_mass.c uses them, and none of this may change. Pure. */
 #ifndef VS_META_NAMES_OLD_LOG_HISTORY_H
 #define VS_META_NAMES_OLD_LOG_HISTORY_H

@@ -1,5 +1,5 @@
-/* old_log_history: see the header. */
-#include "meta/names/old_log_history.h"
+/* history: see the header. */
+#include "meta/names/old_log/history.h"
 
 #include <string.h>
 #include <sys/stat.h>

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "meta/names/old_log_history.h"
+#include "meta/names/old_log/history.h"
 
 #define HOUR_S INT64_C(3600)
 
