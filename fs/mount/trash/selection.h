@@ -38,6 +38,25 @@ int selection_each_unindexed(struct selection *s, uint64_t from, selection_event
 int selection_each_found(struct selection *s, enum trash_key key, uint64_t ino,
                          selection_event_fn *fn, void *arg);
 
+/* ---- fs/mount/trash/selection_folders.c: all paths are hashes (trash_index_path()) ---- */
+
+#define FOLDERS_MAX 64
+
+struct folders {
+    uint64_t v[FOLDERS_MAX];
+    size_t count;
+};
+
+/* Find the folders that cover each earlier path of what is at or below PATH now. */
+int folders_find(struct selection *s, struct folders *ret);
+/* The same for each path since the cut of what is in the scope of an undo. */
+int folders_find_scope(struct selection *s, struct folders *ret);
+/* Whether the path may be at or below one of them; at or above. */
+bool folders_cover(const struct folders *f, uint64_t path);
+bool folders_lead_through(const struct folders *f, uint64_t path);
+
+/* ---- selecting ---- */
+
 /* Select what was lost at or below PATH, under any path that its directories have had:
  * fs/mount/trash/selection_losses.c. */
 int selection_add_losses(struct selection *s);

@@ -13,7 +13,7 @@
 
 struct changes {
     struct selection *s;
-    uint64_t folder; /* hash of PATH */
+    struct folders folders;
     /* By the hashes of names, so it may be larger than that of the planner, but never smaller. */
     struct scope scope;
     void *parts; /* an inode set of the hashes of the names in PATH */
@@ -31,12 +31,20 @@ static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
     return trash_index_name(vs_container_of(scope, struct changes, scope)->s->p->index, text, len);
 }
 
+/* This spares the scope the directories of all other folders. An unknown path passes. */
+static bool is_near(const struct changes *c, const struct trash_event *e)
+{
+    return folders_cover(&c->folders, e->path) || folders_lead_through(&c->folders, e->path);
+}
+
 static int note_name(void *arg, const struct trash_event *e)
 {
     struct changes *c = arg;
 
     c->has_nameless = c->has_nameless || e->links == 0;
-    if (e->links == 0 || (!e->is_dir && !inode_set_has(&c->parts, e->name)))
+    if (e->links == 0 || !is_near(c, e))
+        return 0;
+    if (!e->is_dir && !inode_set_has(&c->parts, e->name))
         return 0;
     if (vs_array_room(c->names.v, c->names.count, c->names.cap) < 0)
         return -ENOMEM;
@@ -48,7 +56,7 @@ static int find_scope(struct changes *c)
 {
     struct plan *p = c->s->p;
     struct past_name *names;
-    int r = 0;
+    int r = folders_find_scope(c->s, &c->folders);
 
     for (size_t at = 0, len; r >= 0 && at < p->path_len; at += len + 1) {
         len = strcspn(p->q->path + at, "/");
@@ -114,7 +122,9 @@ static int list_scope(struct changes *c)
 static bool may_matter(struct changes *c, const struct trash_event *e)
 {
     if (e->links == 0)
-        return inode_set_has(&c->present, e->ino) || trash_path_may_be_within(e->path, c->folder);
+        return inode_set_has(&c->present, e->ino) || folders_cover(&c->folders, e->path);
+    if (!is_near(c, e))
+        return false;
     /* The way to PATH leads through the directories that have had its names. */
     if (e->is_dir && inode_set_has(&c->parts, e->name))
         return true;
@@ -133,7 +143,7 @@ static int select_change(void *arg, const struct trash_event *e)
 int selection_add_changes(struct selection *s)
 {
     struct plan *p = s->p;
-    struct changes c = { .s = s, .folder = trash_index_path(p->index, p->q->path, p->path_len) };
+    struct changes c = { .s = s };
     int r = find_scope(&c);
 
     if (r == 0 && c.has_nameless && !c.scope.is_whole)
