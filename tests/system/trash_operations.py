@@ -1,5 +1,6 @@
 """The trash, undo, and the passing of days."""
 import os
+import re
 
 from file_operations import committed
 from machine import Violation
@@ -33,11 +34,18 @@ def restore_deleted(world, dice):
 
 
 def restore_any(world, dice):
-    """Restore an earlier version or a whole folder. Nothing that exists may change."""
-    path = dice.pick({entry['path'] for entry in world.trash_entries() if entry['path'].startswith(TOPS)})
+    """Restore an earlier version or a whole folder. Nothing that exists may change, except that the damaged
+    replacement of a held video gets a numbered name."""
+    entries = world.trash_entries()
+    has_damaged_video = any(entry.get('hold') in ('unreadable', 'no_video', 'shorter') for entry in entries)
+    path = dice.pick({entry['path'] for entry in entries if entry['path'].startswith(TOPS)})
     path, before = dice.choice((path, path, os.path.dirname(path))), world.model.contents()
-    run_on_some_mount(world, dice, ('trash', 'restore'), path)
-    world.model.expect_past_permissions(world.model.permissions)
+    permissions = dict(world.model.permissions)
+    _, output = run_on_some_mount(world, dice, ('trash', 'restore'), path)
+    for name, numbered in re.findall(r'^rename +(.*) -> (.* \(\d+\).*)$', output, re.M):
+        if numbered not in before and name in before and has_damaged_video:
+            before[numbered], permissions[numbered] = before.pop(name), permissions.pop(name, None)
+    world.model.expect_past_permissions(permissions)
     world.expect('trash restore changed an existing file', before,
                  lambda other, data: other not in before and is_known(world, data))
     world.model.deleted = {}
