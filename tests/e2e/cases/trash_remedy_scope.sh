@@ -105,6 +105,7 @@ equal "the folder" "$(contents show)" 'e.nfo=old show/e.nfo|e.srt=old show/e.srt
 echo "== a newer take that an undo removes is a last copy, although the older one is as long"
 run_hours 3
 since=$(with_clock vs undo --since 0s --json family | jq -r .began)
+rm show.mkv
 (head -c -100 "$sample" && printf 'take' && tail -c 96 "$sample") >show.mkv
 described
 run_hours 3
