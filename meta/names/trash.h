@@ -1,8 +1,7 @@
 /* trash: how the rules of the journal keep the trash (meta/model/trash.h).
  *
  * A rule reports each change of the library before it makes the change. While the trash is off that
- * does nothing. Functions without a result keep errors in `tx`.
- */
+ * does nothing. Functions without a result keep errors in `tx`. */
 #ifndef VS_META_NAMES_TRASH_H
 #define VS_META_NAMES_TRASH_H
 
@@ -19,22 +18,14 @@ struct ns_name {
     size_t len;
 };
 
-/* The directories whose history a change of a file belongs to, from the top of its subtree down,
- * and the policy there. Without any such directory it is the root. */
-struct ns_subtrees {
-    uint64_t dirs[TRASH_SUBTREE_DEPTH];
-    unsigned count;
-    enum trash_policy policy;
-};
-
 /* ---- places: meta/names/trash_place.c ---- */
 
 /* A place, and the memory of its path, which is filled from the end. */
 struct ns_place {
     struct trash_place at;
-    bool is_ordinary;  /* It is not in the inbox, temporary, or under the policy `off`. */
-    bool is_temporary; /* Only its name keeps it from being ordinary. */
-    struct ns_subtrees in;
+    bool is_ordinary;         /* It is not in the inbox, temporary, or under the policy `off`. */
+    bool is_temporary;        /* Only its name keeps it from being ordinary. */
+    enum trash_policy policy; /* of its directory */
     char path[TRASH_PATH_BYTES_MAX];
 };
 
@@ -42,6 +33,8 @@ struct ns_place {
 void ns_trash_place(struct ns_tx *tx, struct ns_name name, uint32_t mode, struct ns_place *ret);
 /* Return the policy that is set on the directory itself. */
 enum trash_policy ns_trash_own_policy(struct ns_tx *tx, const struct ns_inode *dir);
+/* The same, but a directory that was moved out of an archive takes the policy along. */
+enum trash_policy ns_trash_policy_of(struct ns_tx *tx, const struct ns_inode *dir);
 
 /* ---- the policy `hold`: meta/names/trash_protect.c ---- */
 
@@ -90,6 +83,28 @@ int ns_trash_seal(struct ns_tx *tx, uint64_t *ret_seq);
 /* `e` is a SWAP of a deleted inode. Say whether TRASH_OP_REOPEN has allowed it. */
 bool ns_trash_rewrites_deleted(struct ns_tx *tx, const struct ns_entry *e);
 
+/* ---- the age of regular files, from cluster format 10 on: meta/names/trash_age.c ---- */
+
+/* Its modification time is about to be set. */
+void ns_age_touched(struct ns_tx *tx, const struct ns_inode *i);
+/* `e` is a SWAP. `version_ino` keeps the old content, or is 0. */
+void ns_age_rewritten(struct ns_tx *tx, const struct ns_entry *e, const struct ns_inode *i,
+                      uint64_t version_ino);
+/* `successor` takes the name that `old` has or had. */
+void ns_age_replaced(struct ns_tx *tx, const struct ns_inode *old,
+                     const struct ns_inode *successor);
+/* It loses an ordinary name, and keeps or gets another. `to` is NULL if that is unknown. */
+void ns_age_renamed(struct ns_tx *tx, const struct ns_inode *i, const struct trash_place *from,
+                    const struct trash_place *to);
+/* It loses one of several names, under the policy `auto`. */
+void ns_age_unlinked(struct ns_tx *tx, const struct ns_inode *i);
+/* Whether that has happened within the last day. */
+bool ns_age_was_just_unlinked(struct ns_tx *tx, const struct ns_inode *i);
+/* It comes back from the trash, so its next loss is a new one. */
+void ns_age_restored(struct ns_tx *tx, const struct ns_inode *i);
+/* The owner agrees to its loss. -ENOENT. */
+int ns_age_expect(struct ns_tx *tx, uint64_t ino);
+
 /* ---- holds: meta/names/trash_hold.c ---- */
 
 /* The content of `old` is replaced by that of the inode `successor`, and `t` is about to be logged
@@ -118,28 +133,8 @@ void ns_trash_check_successor(struct ns_tx *tx, const struct trash_state *s,
                               const struct ns_inode *i, struct trash_record *t);
 /* The record leaves the log. */
 void ns_trash_forget_vacated(struct ns_tx *tx, const struct trash_record *t);
-
-/* ---- mass changes in old logs: meta/names/trash_mass.c ---- */
-
-/* Load the record of format 5, note that the library is in use, and store it. */
-struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
-/* Count a new file for the rule of format 3. */
-void ns_trash_made(struct ns_tx *tx, struct trash_state *s, const struct ns_inode *i);
-/* Count new bytes in the subtrees of `to` that are not among those of `from`, which may be NULL. */
-void ns_trash_received(struct ns_tx *tx, const struct trash_state *s, const struct ns_subtrees *to,
-                       const struct ns_subtrees *from, uint64_t bytes);
-/* `t` is about to be logged for the loss of the content of `i`, of which `lost_bytes` are really
- * gone: begin a hold if the last hour is unusual, and mark `t` if it is held. Without `counts` it
- * begins none. True: it is turnover. */
-bool ns_trash_guess_mass(struct ns_tx *tx, struct trash_state *s, const struct ns_subtrees *in,
-                         const struct ns_inode *i, uint64_t lost_bytes, bool counts,
-                         struct trash_record *t);
-/* Hold all records from `seq` on, or end that hold with 0. */
-void ns_trash_hold_from(struct ns_tx *tx, struct trash_state *s, uint64_t seq);
-/* End the holds after mass changes. True: there may be more records to release. */
-bool ns_trash_release_mass(struct ns_tx *tx, struct trash_state *s);
-/* End the hold of the subtree that this record is from, for later changes. */
-void ns_trash_release_subtree(struct ns_tx *tx, uint64_t seq);
+/* End all holds of a record: meta/names/rule_trash.c. */
+void ns_trash_release(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was);
 
 /* ---- classes: meta/names/trash_queue.c ---- */
 
@@ -162,8 +157,12 @@ int ns_trash_read_queue(struct kv *kv, struct meta_req *r);
 
 /* ---- purging: meta/names/rule_trash_purge.c ---- */
 
-/* Apply EXPIRE, EMPTY, TRIM, YIELD or YIELD_SMALL. */
+/* Apply EXPIRE, EMPTY, TRIM or YIELD_SMALL. */
 int ns_trash_rule_sweep(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
+/* Delete the content of a record that is not held. Returns the record as it is then, and adds the
+ * number of ids that were handled to *ids. */
+struct trash_record ns_trash_purge_content(struct ns_tx *tx, struct trash_state *s,
+                                           const struct trash_record *was, uint64_t *ids);
 /* Apply PURGE or DELETE. */
 int ns_trash_rule_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a);
 
@@ -172,6 +171,8 @@ int ns_trash_rule_purge(struct ns_tx *tx, const struct ns_entry *e, struct ns_an
 /* False: the library has never had a trash, and *ret is zeroed. */
 bool ns_trash_load(struct ns_tx *tx, struct trash_state *ret);
 void ns_trash_store(struct ns_tx *tx, struct trash_state *s);
+/* Load the record of format 5, note that the library is in use, and store it. */
+struct trash_library ns_trash_library(struct ns_tx *tx, const struct trash_state *s);
 /* Read a record, whose texts are copied to `texts`. -ENOENT. */
 int ns_trash_get(struct ns_tx *tx, uint64_t seq, struct vs_buf *texts, struct trash_record *ret);
 /* Store a record and update the counters. `was` is the record before the change, or NULL. */
