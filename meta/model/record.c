@@ -374,6 +374,8 @@ static const struct record_kind *kind_of(unsigned table)
 #define STATE_FORMAT_RUNS 4 /* has those, and then state_run_fields() */
 #define STATE_FORMAT_12   5 /* has the same */
 
+#define TRASH_FORMAT_DIR_TIMES 4 /* has the fields of the third format */
+
 /* Return the format of a record. The second format is used only if one of the added fields is not
  * 0, so that each record has only one encoding. */
 static uint8_t format_of(unsigned table, const void *record)
@@ -384,6 +386,7 @@ static uint8_t format_of(unsigned table, const void *record)
     const struct ns_mount *m = record;
     const struct ns_node *n = record;
     const struct ns_retry *retry = record;
+    const struct trash_state *trash = record;
     bool says_more = table == NS_T_STATE     ? state->encrypted
                      : table == NS_T_SESSION ? s->mount != 0 || s->keepalives != 0
                      : table == NS_T_MOUNT   ? m->caught_up_slot != 0 || m->pins_len != 0
@@ -391,14 +394,14 @@ static uint8_t format_of(unsigned table, const void *record)
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 
-    if (table == NS_T_TRASH && ((const struct trash_state *)record)->classes.is_on)
-        return NS_RECORD_FORMAT_3;
+    if (table == NS_T_TRASH && trash->classes.is_on)
+        return trash->classes.logs_dir_times ? TRASH_FORMAT_DIR_TIMES : NS_RECORD_FORMAT_3;
     if (table == NS_T_TRASH_LOG && ((const struct trash_record *)record)->standing.since_s != 0)
         return NS_RECORD_FORMAT_3;
     if (table == NS_T_INODE)
         says_more = inode->stamp.run != 0 || inode->stamp.slot != 0;
     if (table == NS_T_TRASH)
-        says_more = ((const struct trash_state *)record)->seal.seq != 0;
+        says_more = trash->seal.seq != 0;
     if (table == NS_T_TRASH_LOG)
         says_more = ((const struct trash_record *)record)->cookie != 0;
     if (table == NS_T_STATE && state->has_format_12)
@@ -420,9 +423,9 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
     (void)vs_fields_write(&w, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_write(&w, kind->more, record);
-    if (format == NS_RECORD_FORMAT_3 && kind->third != NULL)
+    if (format >= NS_RECORD_FORMAT_3 && kind->third != NULL)
         (void)vs_fields_write(&w, kind->third, record);
-    if (format >= STATE_FORMAT_RUNS)
+    if (table == NS_T_STATE && format >= STATE_FORMAT_RUNS)
         (void)vs_fields_write(&w, state_run_fields, record);
     return w.err;
 }
@@ -442,12 +445,14 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         return -VS_ECORRUPT;
     if (table == NS_T_STATE && format == STATE_FORMAT_ACLS)
         ((struct ns_state *)record)->has_acls = true;
+    else if (table == NS_T_TRASH && format == TRASH_FORMAT_DIR_TIMES)
+        ((struct trash_state *)record)->classes.logs_dir_times = true;
     else if (!has_runs && format > NS_RECORD_FORMAT + (kind->more != NULL) + (kind->third != NULL))
         return -VS_ENEWER;
     (void)vs_fields_read(&r, kind->fields, record);
     if (format >= NS_RECORD_FORMAT_2)
         (void)vs_fields_read(&r, kind->more, record);
-    if (format == NS_RECORD_FORMAT_3 && kind->third != NULL)
+    if (format >= NS_RECORD_FORMAT_3 && kind->third != NULL)
         (void)vs_fields_read(&r, kind->third, record);
     if (has_runs) {
         (void)vs_fields_read(&r, state_run_fields, record);

@@ -45,7 +45,7 @@ enum trash_kind {
 
 enum trash_flags {
     TRASH_F_KEPT = 1,     /* the record keeps an inode or a version */
-    TRASH_F_RESTORED = 2, /* it was restored, and is not counted as trash any more */
+    TRASH_F_RESTORED = 2, /* it was restored or exported, and is not counted as trash */
     TRASH_F_PURGED = 4,   /* its content has yielded to new data */
     TRASH_F_PENDING = 8,  /* a video whose replacement is not judged yet; it does not yield */
     /* REWRITTEN: an ATTR record before it has the old mtime; ATTR: mtime was set */

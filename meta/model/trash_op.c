@@ -36,7 +36,10 @@ uint64_t trash_archives_of(const struct ns_answer *a)
 
 struct ns_entry trash_op_upgrade(uint32_t days)
 {
-    return with_count(TRASH_OP_UPGRADE, days);
+    struct ns_entry e = with_count(TRASH_OP_UPGRADE, days);
+
+    e.base_version = TRASH_UPGRADE_DIR_TIMES;
+    return e;
 }
 
 struct ns_entry trash_op_reported(uint64_t last_copy_serial)
@@ -182,6 +185,14 @@ struct ns_entry trash_op_unlink(uint64_t ino, const struct trash_place *from)
 struct ns_entry trash_op_discard(uint64_t ino, const struct trash_place *from)
 {
     return with_name(TRASH_OP_DISCARD, ino, from);
+}
+
+struct ns_entry trash_op_export(uint64_t ino, const struct trash_place *from)
+{
+    struct ns_entry e = trash_op_discard(ino, from);
+
+    e.count = TRASH_DISCARD_LOGGED;
+    return e;
 }
 
 struct ns_entry trash_op_move(uint64_t ino, const struct trash_place *from,

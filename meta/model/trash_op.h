@@ -50,6 +50,8 @@ uint64_t trash_archives_of(const struct ns_answer *a);
 /* Give the trash its classes. Unless `days` is 0, it replaces a retention of TRASH_DAYS_SHORT, or
  * turns on a trash that was never configured. Repeat it while trash_has_more(). */
 struct ns_entry trash_op_upgrade(uint32_t days);
+/* Its `base_version` if it sets `logs_dir_times`. Old logs have 0. */
+#define TRASH_UPGRADE_DIR_TIMES 1
 /* A report has counted all last copies. -ESTALE: there are new ones since `last_copy_serial`. */
 struct ns_entry trash_op_reported(uint64_t last_copy_serial);
 /* The loss of this file or version raises no alarm. */
@@ -108,8 +110,11 @@ size_t trash_marks_done(const struct ns_answer *a);
 struct ns_entry trash_op_link(uint64_t ino, const struct trash_place *to);
 /* The trash keeps the inode. */
 struct ns_entry trash_op_unlink(uint64_t ino, const struct trash_place *from);
-/* For a file that was exported: only the policy `hold` keeps it. */
+/* For a file whose content is elsewhere: only the policy `hold` keeps it. */
 struct ns_entry trash_op_discard(uint64_t ino, const struct trash_place *from);
+/* The same for an export. Its `count` logs the removal, so that snapshots keep the name. */
+#define TRASH_DISCARD_LOGGED 1
+struct ns_entry trash_op_export(uint64_t ino, const struct trash_place *from);
 struct ns_entry trash_op_move(uint64_t ino, const struct trash_place *from,
                               const struct trash_place *to);
 /* Let a deleted file accept one SWAP. */

@@ -45,6 +45,7 @@ struct trash_standing {
 /* A part of struct trash_state. */
 struct trash_classes {
     bool is_on;
+    bool logs_dir_times;       /* A temporary name logs its directory's time. */
     uint64_t adopt_from;       /* Records from this one on may lack a standing; 0: none does. */
     uint64_t trim_from;        /* The log was shortened up to this record. */
     uint64_t yielded_seq;      /* the newest record that was purged early, and was not routine */

@@ -261,6 +261,7 @@ static int op_unlink_or_move(struct ns_tx *tx, const struct ns_entry *e, struct 
     if (r < 0)
         return r == -ENOENT ? -ESTALE : r;
     tx->is_discarding = e->flags == TRASH_OP_DISCARD && !ns_is_dir(&i);
+    tx->logs_discard = tx->is_discarding && e->count == TRASH_DISCARD_LOGGED;
     rename.flags = NS_RENAME_NOREPLACE;
     if (e->flags == TRASH_OP_MOVE)
         return ns_rule_rename(tx, &rename, a);

@@ -19,6 +19,9 @@
 /* The copy commands delete such a file only while its source still exists. */
 #define COPY_TEMPORARY_PREFIX ".vstackfs-"
 
+/* A snapshot that is named by a time begins at a multiple of this. */
+#define SNAPSHOT_STEP_S 60
+
 static void note_in_use(struct ns_tx *tx, const struct trash_state *s)
 {
     if (s->days == 0 || !ns_trash_has_subtrees(tx))
@@ -132,8 +135,34 @@ static bool is_sealed(struct ns_tx *tx, const struct trash_state *s, const struc
     return cookie != 0 && cookie < s->seal.cookie && !is_logged(tx, p, ino);
 }
 
-/* A temporary name is made without a record. If that is the first change of its directory since
- * the seal, the snapshot needs the directory's time. */
+/* Whether every snapshot finds the time of the directory in the newest record or before it. */
+static bool has_logged_time(struct ns_tx *tx, const struct trash_state *s, uint64_t dir)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    const bool is_of_this_minute = ns_trash_get(tx, s->next_seq - 1, &texts, &t) == 0 &&
+                                   t.time.s / SNAPSHOT_STEP_S == tx->now.s / SNAPSHOT_STEP_S;
+
+    vs_buf_close(&texts);
+    if (!is_of_this_minute || t.kind == TRASH_REWRITTEN)
+        return false;
+    return t.kind == TRASH_ATTR ? t.ino == dir : t.place.dir == dir || t.new_place.dir == dir;
+}
+
+/* A temporary name comes or goes without a record, but it changes the time of its directory. This
+ * outdates `s`. */
+static void log_directory_time(struct ns_tx *tx, const struct trash_state *s,
+                               const struct ns_place *p)
+{
+    struct ns_inode dir;
+
+    if (s->classes.logs_dir_times && p->is_temporary && !has_logged_time(tx, s, p->at.dir) &&
+        ns_tx_dir(tx, p->at.dir, &dir) == 0)
+        ns_trash_attr(tx, &dir, NS_SET_ATIME);
+}
+
+/* A temporary name is made without a record. Old logs have the directory's time only if that is
+ * its first change since the seal. */
 static void outdate_seal(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p)
 {
     struct ns_inode dir;
@@ -144,7 +173,8 @@ static void outdate_seal(struct ns_tx *tx, struct trash_state *s, const struct n
         s->seal.is_outdated = true;
         ns_trash_store(tx, s);
     }
-    if (ns_tx_dir(tx, p->at.dir, &dir) == 0 && !ns_time_before(s->seal.time, dir.attr.ctime))
+    if (!s->classes.logs_dir_times && ns_tx_dir(tx, p->at.dir, &dir) == 0 &&
+        !ns_time_before(s->seal.time, dir.attr.ctime))
         ns_trash_attr(tx, &dir, NS_SET_ATIME);
 }
 
@@ -188,6 +218,7 @@ void ns_trash_added(struct ns_tx *tx, struct ns_name at, const struct ns_inode *
     ns_trash_place(tx, at, i->attr.mode, &p);
     if (!is_logged(tx, &p, i->attr.ino) && !is_sealed(tx, &s, &p, i->attr.ino)) {
         outdate_seal(tx, &s, &p);
+        log_directory_time(tx, &s, &p);
         return;
     }
     if (!s.classes.is_on)
@@ -230,6 +261,23 @@ static void keep_inode(struct ns_tx *tx, struct trash_state *s, const struct ns_
     ns_trash_enter(tx, s, p->policy, t);
 }
 
+/* An export frees the content at once. Snapshots keep the name, as they do after a purge, and a
+ * restore passes over it. */
+static void log_discarded(struct ns_tx *tx, struct trash_state *s, const struct ns_place *p,
+                          const struct ns_inode *i)
+{
+    struct trash_record t = record_of(tx, s, TRASH_REMOVED, i);
+
+    t.place = p->at;
+    t.cookie = temporary_cookie(tx, s, &p->at);
+    t.flags = TRASH_F_RESTORED;
+    if (i->attr.nlink == 1) {
+        t.flags |= TRASH_F_PURGED;
+        t.standing = (struct trash_standing){ .since_s = t.time.s, .class = RETENTION_ROUTINE };
+    }
+    append(tx, s, &t);
+}
+
 void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
                       const struct ns_inode *successor)
 {
@@ -254,7 +302,12 @@ void ns_trash_removed(struct ns_tx *tx, struct ns_name at, uint64_t ino,
     if (is_in_snapshot) { /* It raises no alarm, and keeps its history under any other name. */
         p.policy = TRASH_POLICY_NO_HOLD;
         mark_ordinary(tx, ino);
-    } else if (!is_always_kept(tx, guards) && (tx->is_discarding || !is_logged(tx, &p, ino))) {
+    } else if (!is_always_kept(tx, guards) && !is_logged(tx, &p, ino)) {
+        log_directory_time(tx, &s, &p);
+        return;
+    } else if (!is_always_kept(tx, guards) && tx->is_discarding) {
+        if (tx->logs_discard)
+            log_discarded(tx, &s, &p, &i);
         return;
     }
     t = record_of(tx, &s, TRASH_REMOVED, &i);
@@ -289,6 +342,8 @@ void ns_trash_renamed(struct ns_tx *tx, struct ns_name from, struct ns_name to,
         ns_trash_protect(tx, i, new.policy != TRASH_POLICY_HOLD);
     is_new = !is_logged(tx, &old, i->attr.ino);
     if (is_new && !is_sealed(tx, &s, &old, i->attr.ino)) {
+        if (from.dir != to.dir)
+            log_directory_time(tx, &s, &old);
         ns_trash_added(tx, to, i);
         return;
     }

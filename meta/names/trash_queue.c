@@ -7,6 +7,7 @@
 #include "common/base/assert.h"
 #include "common/base/decimal.h"
 #include "common/base/err.h"
+#include "meta/model/trash_op.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -230,6 +231,10 @@ int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_
         s.classes.ledger.report_s = log_time_s(tx) - 1;
         if (s.days == TRASH_DAYS_SHORT && e->count != 0)
             s.days = (uint32_t)e->count;
+    }
+    if (e->base_version == TRASH_UPGRADE_DIR_TIMES && !s.classes.logs_dir_times) {
+        s.classes.logs_dir_times = true;
+        ns_trash_store(tx, &s);
     }
     if (s.classes.adopt_from == 0)
         return 0;

@@ -29,6 +29,7 @@ struct ns_tx {
     bool is_restoring;        /* the entry undoes a change, so it is never taken for damage */
     int64_t log_floor_s;   /* the trash logs no earlier time, because the clock is behind; or 0 */
     bool is_discarding;    /* the entry is a TRASH_OP_DISCARD */
+    bool logs_discard;     /* and it has TRASH_DISCARD_LOGGED */
     struct vs_buf in, out; /* buffers for a value that is read and a record that is encoded */
     int fail;              /* 0, or the error after which no entry may be applied any more */
 };

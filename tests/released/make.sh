@@ -30,7 +30,7 @@
 # locked.tar.xz is a disk with a mirror that is encrypted with ENCRYPTED_KEY.
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
-# classes.tar.xz is a data directory whose trash has each class and a mass change; its manifest is the tree before the deletions.
+# classes.tar.xz is a data directory whose trash has each class, a mass change and an export; its manifest is the tree before the deletions.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -536,6 +536,11 @@ make_classes() {
     echo draft >"$MNT/work/draft.txt"
     (cd "$MNT" && find . -type f -exec sha256sum {} + | sort -k 2) >"$OUT/classes.manifest"
     rm "$MNT"/photos/* "$MNT"/work/{duplicate.ts,last.ts,draft.txt}
+    mkdir "$MNT/leaving" "$WORK/exported"
+    touch "$MNT/leaving/download.part"
+    rm "$MNT/leaving/download.part"
+    echo exported >"$MNT/leaving/file"
+    vs export --move --yes "$MNT/leaving" "$WORK/exported"
     run_hours 2
     status_is .trash.held_files 100
     vs_umount

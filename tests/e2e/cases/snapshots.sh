@@ -35,7 +35,9 @@ same_state "an unchanged library" "$old"
 # An open file stays on its version, also in the next worker.
 exec 3<"$old/video.mkv" 4<"$old/show/big"
 cp "$MNT/show/big" "$WORK/big"
-ln -s big "$MNT/show/first" # A temporary file would change the time of the directory in $old.
+echo begun >"$MNT/show/first.part"
+same_state "after a temporary name was made" "$old"
+rm "$MNT/show/first.part"
 wreck_library "$MNT"
 head -c 100000 "$WORK/big" >"$MNT/video.mkv"
 chmod 644 "$MNT/private"
@@ -90,6 +92,31 @@ trash restore "$MNT/video.mkv" >/dev/null
 echo worse >"$MNT/video (2).mkv"
 rm -r "$MNT/renamed"
 same_state "after a restore" "$old"
+
+# Each way in which a temporary name leaves changes the time of its directory, but not in a snapshot.
+mkdir "$MNT"/{removed,moved,finished,target,exported}
+touch "$MNT"/{removed,moved,finished}/a.part
+echo deleted >"$MNT/exported/a"
+rm "$MNT/exported/a"
+echo only >"$MNT/exported/a"
+ln "$MNT/exported/a" "$MNT/exported/b"
+set_clock 4
+later=$snapshots/$(snapshot_name 4)
+attributes_of() { find "$1" -printf '%P %y %s %m %T@\n' | sort; }
+attributes_of "$later" >"$WORK/later"
+rm "$MNT/removed/a.part"
+mv "$MNT/moved/a.part" "$MNT/target/"
+mv "$MNT/finished/a.part" "$MNT/a"
+attributes_of "$later" | diff "$WORK/later" - >&2 || fail "temporary names have changed a snapshot"
+
+# An exported file keeps its names there, like one that has left the trash.
+mkdir "$WORK/exported"
+vs export --move --yes "$MNT/exported" "$WORK/exported" >&2
+attributes_of "$later" | diff "$WORK/later" - >&2 || fail "an export has changed a snapshot"
+expect_errno ENODATA open "$later/exported/a" r
+expect_errno ENODATA open "$later/exported/b" r
+trash restore "$MNT/exported" >&2
+equal "a restore after the export" "$(cd "$MNT/exported" && grep . ./*)" deleted
 
 set_clock $((5 * 24))
 before=$(snapshot_name $((5 * 24)))

@@ -137,7 +137,7 @@ struct ns_entry action_entry(const struct action *a, const struct trash_version 
     case ACTION_LINK:
         return trash_op_link(a->ino, &a->to);
     case ACTION_UNLINK:
-        return a->is_final ? trash_op_discard(a->ino, &a->from) : trash_op_unlink(a->ino, &a->from);
+        return a->is_final ? trash_op_export(a->ino, &a->from) : trash_op_unlink(a->ino, &a->from);
     case ACTION_MOVE:
         return trash_op_move(a->ino, &a->from, &a->to);
     case ACTION_EXTRACT:

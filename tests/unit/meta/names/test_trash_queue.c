@@ -265,6 +265,31 @@ static void the_upgrade_replaces_only_the_former_default(void **state)
     assert_int_equal(state_of(f).days, TRASH_DAYS_SHORT);
 }
 
+/* Returns the number of records that two temporary names add. */
+static uint64_t log_temporary_names(struct nsf *f, const char *first, const char *second)
+{
+    const uint64_t seq = state_of(f).next_seq;
+
+    assert_true(nsf_file(f, ROOT, first, "") > 0);
+    assert_true(nsf_file(f, ROOT, second, "") > 0);
+    return state_of(f).next_seq - seq;
+}
+
+static void temporary_names_log_their_directory_once_a_minute_after_the_upgrade(void **state)
+{
+    struct nsf *f = with_old_trash(state, TRASH_DAYS_DEFAULT);
+    struct ns_entry of_old_logs = trash_op_upgrade(0);
+
+    of_old_logs.base_version = 0;
+    apply(f, of_old_logs);
+    assert_int_equal(log_temporary_names(f, "a.part", "b.part"), 0);
+    apply(f, trash_op_upgrade(0));
+    assert_int_equal(log_temporary_names(f, "c.part", "d.part"), 1);
+    assert_int_equal(log_temporary_names(f, "e.part", "f.part"), 0);
+    f->now.s += 60;
+    assert_int_equal(log_temporary_names(f, "g.part", "h.part"), 1);
+}
+
 static void the_upgrade_leaves_a_trash_off_that_was_turned_off(void **state)
 {
     struct nsf *f = with_old_trash(state, 0);
@@ -349,6 +374,7 @@ int main(void)
         NSF_TEST(a_jump_of_the_clock_ends_no_week),
         NSF_TEST(what_a_clock_from_the_future_has_dated_gets_the_present_time),
         NSF_TEST(the_upgrade_replaces_only_the_former_default),
+        NSF_TEST(temporary_names_log_their_directory_once_a_minute_after_the_upgrade),
         NSF_TEST(the_upgrade_leaves_a_trash_off_that_was_turned_off),
         NSF_TEST(the_upgrade_keeps_a_hold_of_the_whole_library_across_its_entries),
         NSF_TEST(a_trim_leaves_last_copies_and_their_directories),
