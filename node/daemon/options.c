@@ -7,6 +7,7 @@
 #include "common/http/server.h"
 #include "common/os/memory_size.h"
 #include "node/daemon/node.h"
+#include "node/disk/reserve.h"
 #include "node/disk/store.h"
 
 #include <stdio.h>
@@ -38,7 +39,7 @@ static const struct conf_option options[] = {
       "Size of the data files, 64M to 1G. The default depends on the size of the disk.",
       .min = SB_FILE_BYTES_MIN, SB_FILE_BYTES_MAX },
     { "--reserve PERCENT", conf_number, AT(reserve_percent),
-      "Disk space to keep free.", "5", 0, 50 },
+      "Disk space to keep free.", RESERVE_PERCENT_DEFAULT_TEXT, 0, 50 },
     SCRUB_OPTIONS(struct node_options, scrub),
     { "--body-memory SIZE", conf_size, AT(body_memory_bytes),
       "Memory for request bodies. Default: 256M, or 1/8 of the memory if that is less.",

@@ -134,20 +134,12 @@ static const char *split_machine(const char *operand, char machine[CLUSTER_ID_BY
     return is_named ? operand + len + 1 : operand;
 }
 
-static uint64_t bytes_to_rebuild(const struct cli_args *a, const char *file, const char *name)
-{
-    CLI_AUTO_JSON struct vs_json *status = NULL;
-
-    if (file != NULL)
-        return node_cluster_stored_bytes(file, name);
-    status = try_read_status(a->mount);
-    return cli_number(shown_node(status, name), "stored_bytes");
-}
-
 /* Warn if `dir` is too small to replace the node. Returns the exit code. */
 static int check_replacement_size(const struct cli_args *a, const char *file, const char *name,
                                   const char *dir)
 {
+    CLI_AUTO_JSON struct vs_json *status = file == NULL ? try_read_status(a->mount) : NULL;
+    const struct vs_json *old = shown_node(status, name);
     char available_text[CLI_SIZE_BYTES], needed_text[CLI_SIZE_BYTES];
     uint64_t available, reserve, needed;
     struct statvfs st;
@@ -155,9 +147,9 @@ static int check_replacement_size(const struct cli_args *a, const char *file, co
     if (statvfs(dir, &st) < 0)
         return 0;
     available = (uint64_t)st.f_bavail * st.f_frsize;
-    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * REPLACEMENT_RESERVE_PERCENT;
+    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * replacement_reserve_percent(old);
     available = available > reserve ? available - reserve : 0;
-    needed = bytes_to_rebuild(a, file, name);
+    needed = file != NULL ? node_cluster_stored_bytes(file, name) : cli_number(old, "stored_bytes");
     if (needed <= available)
         return 0;
     /* One message that names the command, because the web page shows it, too. */

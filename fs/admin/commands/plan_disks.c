@@ -7,13 +7,13 @@
 #include "common/os/device.h"
 #include "fs/admin/commands/plan.h"
 #include "fs/mount/report/schemes.h"
+#include "node/disk/reserve.h"
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#define RESERVE_PERCENT 5 /* the default of --reserve */
-#define SIZE_BYTES_MAX  UINT64_C(1000000000000000)
+#define SIZE_BYTES_MAX UINT64_C(1000000000000000)
 
 int plan_size_parse(const char *text, uint64_t *ret)
 {
@@ -74,7 +74,7 @@ static int sizes_add(struct plan_disks *d, const char *operand)
         return -1;
     if (r < 0 || count == 0 || bytes < 1000000)
         return cli_fail("%s: give at least one disk, of 1M to 1P", operand);
-    bytes -= bytes / 100 * RESERVE_PERCENT;
+    bytes -= bytes / 100 * RESERVE_PERCENT_DEFAULT;
     for (; r == 0 && count > 0; count--) {
         const uint64_t id = new_identity(d);
 
@@ -103,7 +103,7 @@ static int directory_add(struct plan_disks *d, const char *path)
     close(fd);
     used = st.f_blocks > st.f_bfree ? (uint64_t)(st.f_blocks - st.f_bfree) * st.f_frsize : 0;
     space = used + (uint64_t)st.f_bavail * st.f_frsize;
-    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * RESERVE_PERCENT;
+    reserve = (uint64_t)st.f_blocks * st.f_frsize / 100 * RESERVE_PERCENT_DEFAULT;
     if (space <= reserve)
         return cli_fail("%s: its file system reports no size; give the size instead", path);
     for (unsigned i = 0; i < d->count; i++)

@@ -7,7 +7,8 @@
 #include "common/base/err.h"
 #include "common/base/json.h"
 
-#define REPLACEMENT_RESERVE_PERCENT 5 /* the default of --reserve */
+/* Return the share of a new disk that would stay free if it took the place of this node. */
+unsigned replacement_reserve_percent(const struct vs_json *node);
 
 /* `node` is an element of "nodes" in the status. -EBUSY: it works, and has data; -ENOSPC: the disk
  * is too small. `why` is a sentence. */

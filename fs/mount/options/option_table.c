@@ -2,6 +2,7 @@
  * or pass them to a caller that reads the mount's settings. */
 #include "fs/mount/options/option_table.h"
 #include "fs/mount/peers/mount_lease.h"
+#include "node/disk/reserve.h"
 #include "node/disk/store.h"
 #include <stdio.h>
 #include <string.h>
@@ -160,7 +161,7 @@ static const struct conf_option options[] = {
     { "--region NAME", conf_text, AT(bucket.region), "Region of the bucket." },
     { "--size SIZE", conf_text, AT(bucket.size), "Approximate quota for the bucket." },
     { "--reserve PERCENT", conf_number, AT(fs.reserve_percent),
-      "Space to keep free on each disk.", "5", 0, 50 },
+      "Space to keep free on each disk.", RESERVE_PERCENT_DEFAULT_TEXT, 0, 50 },
     { "--superblock-size SIZE", conf_size, AT(fs.superblock_bytes),
       "Size of the nodes' data files, 64M to 1G. The default depends on the size of the disk.",
       .min = SB_FILE_BYTES_MIN, SB_FILE_BYTES_MAX },

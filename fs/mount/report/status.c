@@ -61,6 +61,8 @@ static struct vs_json *status_node(struct vsfs *fs, unsigned i, const struct sto
         vs_json_set_text(j, "why", h->why);
     store_health_to_row(h, j);
     vs_json_set_u64(j, "fragment_bytes", h->payload_bytes);
+    if (fs->nodes == NULL) /* A daemon has an option of its own. */
+        vs_json_set_u64(j, "reserve_percent", fs->opt.reserve_percent);
     if (h->dir[0] != '\0')
         vs_json_set_text(j, "data", h->dir);
     if (h->is_failing && h->state == STORE_UP)

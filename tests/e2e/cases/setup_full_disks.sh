@@ -25,6 +25,7 @@ nas_setup "${named[@]}"
 says 'with the scheme rs:4\+2'
 says 'adds 5 disks to /etc/fstab'
 equal library "$(nas_status '"\(.new_files_stored_as) \(.files) \(.tolerates.disks)"')" 'rs:4+2 0 2'
+equal "the reserve for a replacement" "$(nas_status '.nodes[0].reserve_percent')" 4
 nas ps axww | finds -e '--reserve 4 --scrub-window always --existing'
 for n in 1 2 3 4; do nas cmp /case/video "/mnt/old $n/video$n"; done
 nas findmnt --verify

@@ -38,11 +38,27 @@ static void the_disk_must_hold_the_data_beside_its_reserve(void **state)
     assert_int_equal(check("down", 19 * TB, 20 * TB), -ENOSPC);
 }
 
+static void a_smaller_reserve_lets_a_smaller_disk_in(void **state)
+{
+    struct vs_json *node = vs_json_object();
+    char why[VS_WHY_BYTES];
+
+    (void)state;
+    vs_json_set_text(node, "state", "down");
+    vs_json_set_u64(node, "stored_bytes", 19 * TB);
+    vs_json_set_u64(node, "reserve_percent", 4);
+    assert_int_equal(replacement_check(node, 20 * TB, why), 0);
+    vs_json_set_u64(node, "reserve_percent", 5);
+    assert_int_equal(replacement_check(node, 20 * TB, why), -ENOSPC);
+    vs_json_free(node);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_working_node_is_replaced_only_if_it_is_empty),
         cmocka_unit_test(the_disk_must_hold_the_data_beside_its_reserve),
+        cmocka_unit_test(a_smaller_reserve_lets_a_smaller_disk_in),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
