@@ -39,6 +39,15 @@ nas_plug_disks() {
     for image in "$DISKS"/*.img; do nas ln -sf "$(readlink "${image%.img}")" "/dev/disk/by-id/$(basename "$image" .img)"; done
 }
 
+# Setup needs them to look into a disk that is not mounted.
+nas_plug_loop_devices() {
+    nas python3 -c 'import os, stat
+os.mknod("/dev/loop-control", stat.S_IFCHR, os.makedev(10, 237))
+for n in range(256):
+    if not os.path.exists("/dev/loop%d" % n):
+        os.mknod("/dev/loop%d" % n, stat.S_IFBLK, os.makedev(7, n))'
+}
+
 nas_receive_alerts() {
     rm -f "$WORK/port"
     nas systemd-run --quiet python3 /case/alert_receiver.py /case

@@ -24,7 +24,7 @@ test  acl attr jq gojq xxhash openssl rsync wget strace python3 python3-cryptogr
 lint  shellcheck clang-format clang-tidy-22 flake8 mypy python3 python3-cryptography git spin
 ci    lintian systemd-container user-mode-linux kmod nfs-kernel-server autofs samba samba-vfs-modules smbclient yt-dlp docker-compose
 ci    mergerfs chromium chromium-driver nginx-light prometheus ccache lld
-ci    dosfstools exfatprogs exfat-fuse ntfs-3g snapraid cryptsetup-bin libheif-examples
+ci    dosfstools exfatprogs exfat-fuse ntfs-3g snapraid cryptsetup-bin lvm2 libheif-examples
 ci    restic jdupes mkvtoolnix
 release buildah debootstrap mmdebstrap nftables qemu-system-x86 busybox-static cpio xz-utils smartmontools ceph-mon ceph-osd radosgw borgbackup
 release qbittorrent-nox transmission-daemon transmission-cli python3-libtorrent

@@ -8,6 +8,7 @@
 #include "fs/admin/disks/fstab.h"
 #include "fs/admin/disks/layout.h"
 #include "fs/admin/disks/look.h"
+#include "fs/admin/disks/parity.h"
 #include "fs/admin/support/command.h"
 #include "fs/admin/support/question.h"
 #include "fs/mount/start/store.h"
@@ -29,6 +30,7 @@ struct disk_erasure {
     struct disk_look look;
     struct layout_extents extents;
     struct erase_facts facts;
+    struct parity_group parity_of; /* if the disk was looked into as their parity */
     bool is_confirmed;
 };
 
@@ -150,7 +152,7 @@ static bool has_only_removed_nodes(const struct host_disk *d, const struct vs_js
 
     if (look == NULL || disk_claim_open(&claim, d->device, d->sequence, false, why) < 0)
         return false;
-    r = disk_look_into(&claim, NULL, look, why);
+    r = disk_look_into(&claim, &(struct look_request){}, look, why);
     disk_claim_close(&claim);
     return r == 0 && look->node_count > 0 && count_removed_nodes(look, status) == look->node_count;
 }
@@ -183,9 +185,26 @@ static bool is_in_fstab(const struct host_disk *d, const struct disk_look *look)
     return fstab_find_mount_point(d, mount_point);
 }
 
+/* A file system that cannot be read may be all that is left of some videos. But one disk of a
+ * parity group has no file system, and if all the others are readable, it is this one. */
+static int look_into_disk(struct disk_erasure *e, const struct disk_list *list,
+                          const struct host_disk *d, const struct vs_json *status, char *why)
+{
+    struct look_request request = { .library = vs_json_get_text(status, "mountpoint") };
+    const struct parity_group group = parity_find_group(list, d);
+    const int r = disk_look_into(&e->format.claim, &request, &e->look, why);
+
+    if (r != -EUCLEAN || parity_find_suspect(list, &group) != d)
+        return r;
+    e->parity_of = group;
+    request.parity_uuid = d->fs_uuid;
+    return disk_look_into(&e->format.claim, &request, &e->look, why);
+}
+
 /* After a failure, the facts that are missing refuse. */
-static int collect_facts(struct disk_erasure *e, const struct host_disk *d,
-                         const struct erasure_request *request, char *why)
+static int collect_facts(struct disk_erasure *e, const struct disk_list *list,
+                         const struct host_disk *d, const struct erasure_request *request,
+                         char *why)
 {
     struct disk_claim *c = &e->format.claim;
     struct erase_facts *facts = &e->facts;
@@ -196,7 +215,7 @@ static int collect_facts(struct disk_erasure *e, const struct host_disk *d,
         check_no_other_writer(c, why) < 0)
         return -EBUSY;
     facts->is_unused = true;
-    if (disk_look_into(c, vs_json_get_text(request->status, "mountpoint"), &e->look, why) < 0)
+    if (look_into_disk(e, list, d, request->status, why) < 0)
         return -EIO;
     if (d->fs_uuid[0] != '\0' && disk_look_find(&e->look, d->fs_uuid) == NULL)
         return vs_explain(-EIO, why, "its %s was listed, but cannot be found", d->fs_type);
@@ -207,6 +226,17 @@ static int collect_facts(struct disk_erasure *e, const struct host_disk *d,
     facts->is_listed_as_node = lists_serial(request->status, d->serial);
     facts->is_in_fstab = is_in_fstab(d, &e->look);
     return 0;
+}
+
+static void print_parity(const struct disk_list *list, const struct host_disk *d,
+                         const struct parity_group *group)
+{
+    if (group->count == 0)
+        return;
+    puts("    it seems to be the parity of these disks, which are readable:");
+    for (unsigned i = 0; i < group->count; i++)
+        if (&list->disks[group->members[i]] != d)
+            printf("      %s\n", list->disks[group->members[i]].name);
 }
 
 static void print_content(const struct host_disk *d, const struct disk_look *look,
@@ -228,7 +258,6 @@ static void print_content(const struct host_disk *d, const struct disk_look *loo
     }
     if (look->node_count > 0)
         puts("  a node that this library has removed");
-    puts("Erasing destroys all of this, for good.");
 }
 
 /* Disks of one batch often differ only in the middle of their numbers. */
@@ -250,7 +279,7 @@ static int ask_for_serial(const struct disk_list *list, const struct host_disk *
 static int get_consent(struct disk_erasure *e, const struct disk_list *list,
                        const struct host_disk *d, const struct erasure_request *request, char *why)
 {
-    const int r = collect_facts(e, d, request, why);
+    const int r = collect_facts(e, list, d, request, why);
     const char *refusal = erase_find_refusal(&e->facts);
 
     if (r < 0)
@@ -258,6 +287,8 @@ static int get_consent(struct disk_erasure *e, const struct disk_list *list,
     if (refusal != NULL)
         return vs_explain(-EPERM, why, "%s", refusal);
     print_content(d, &e->look, request->status);
+    print_parity(list, d, &e->parity_of);
+    puts("Erasing destroys all of this, for good.");
     if (ask_for_serial(list, d, why) < 0)
         return -EINVAL;
     e->is_confirmed = true;

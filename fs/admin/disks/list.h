@@ -47,6 +47,8 @@ struct host_disk {
     char mount_point[DISK_PATH_BYTES]; /* the present one, or after planning, the future one */
     bool is_mounted;
     uint64_t used_bytes; /* of DISK_FILES */
+    bool was_read;       /* look.h has read all of its directories. */
+    bool is_parity;      /* Its owner has said so; see parity.h. */
 
     /* Set by choice.h and prepare.h. */
     enum disk_role role;

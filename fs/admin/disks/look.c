@@ -23,11 +23,18 @@
 #define DEPTH_MAX                 256
 #define BTRFS_DEVICE_COUNT_OFFSET 0x10088 /* num_devices of its superblock */
 
+/* The first metadata area of an LVM physical volume: mda_header in lvm2's format_text/layout.h. */
+#define LVM_AREA_OFFSET  4096
+#define LVM_MAGIC        " LVM2 x[5A%r0N*>"
+#define LVM_MAGIC_OFFSET 4
+#define LVM_TEXT_OFFSET  40 /* of the field that says where in the area the text begins */
+
 /* ---- the files of a file system ---- */
 
 struct walk {
     struct disk_look *look;
     struct look_volume *volume;
+    const char *parity_uuid;
 };
 
 static int walk_directory(const struct walk *w, int fd, int library_fd, unsigned depth);
@@ -128,13 +135,13 @@ static int count_files(const struct walk *w, const char *device, const char *fs_
     int r;
 
     if (fd < 0)
-        return fd;
+        return -EUCLEAN;
     if (fstatvfs(fd, &st) == 0)
         w->volume->used_bytes = (uint64_t)(st.f_blocks - st.f_bfree) * st.f_frsize;
     r = walk_directory(w, fd, library_fd, 0);
     if (r < 0)
-        return vs_explain(r, why, "its %s is unreadable: %s", fs_type, vs_err_text(r));
-    w->volume->is_counted = true;
+        return vs_explain(-EUCLEAN, why, "its %s is unreadable: %s", fs_type, vs_err_text(r));
+    w->volume->obstacle = NULL;
     return 0;
 }
 
@@ -151,18 +158,56 @@ static int read_ends(struct disk_claim *c, const struct look_volume *v, char *wh
     return r < 0 ? r : 0;
 }
 
+/* Returns 0 if it cannot be read. */
+static uint64_t read_number(int view_fd, off_t offset)
+{
+    uint8_t field[sizeof(uint64_t)];
+    struct vs_rd rd = vs_rd_init(field, sizeof(field));
+
+    if (pread(view_fd, field, sizeof(field), offset) != (ssize_t)sizeof(field))
+        return 0;
+    return vs_rd_u64(&rd);
+}
+
 /* One disk of a pool cannot be mounted, or would bring in the others, which are writable. */
 static bool is_pool_member(int view_fd, const char *type)
 {
-    uint8_t field[sizeof(uint64_t)];
-    struct vs_rd rd;
-
     if (strcmp(type, "btrfs") != 0)
         return strcmp(type, "zfs_member") == 0;
-    if (pread(view_fd, field, sizeof(field), BTRFS_DEVICE_COUNT_OFFSET) != (ssize_t)sizeof(field))
-        return false;
-    rd = vs_rd_init(field, sizeof(field));
-    return vs_rd_u64(&rd) > 1;
+    return read_number(view_fd, BTRFS_DEVICE_COUNT_OFFSET) > 1;
+}
+
+/* Return why the files behind a signature cannot be counted, or NULL if it can be mounted. */
+static const char *find_obstacle(int view_fd, const char *type, const char *usage)
+{
+    if (strcmp(usage, "crypto") == 0)
+        return "it is encrypted";
+    if (strcmp(type, "LVM2_member") == 0)
+        return "they are in logical volumes, which are not active";
+    if (strcmp(usage, "raid") == 0)
+        return "it is a member of an array, which is not assembled";
+    if (is_pool_member(view_fd, type))
+        return "it is a member of a pool, which is not mounted";
+    if (strcmp(usage, "filesystem") != 0)
+        return "it has no file system";
+    return NULL;
+}
+
+/* blkid has no label for a physical volume, but its owner knows it by its volume group. The text of
+ * the metadata begins with that name. */
+static void read_volume_group(int view_fd, char ret[DISK_LABEL_BYTES])
+{
+    const uint64_t text_offset = read_number(view_fd, LVM_AREA_OFFSET + LVM_TEXT_OFFSET);
+    char magic[sizeof(LVM_MAGIC)] = "", text[DISK_LABEL_BYTES] = "";
+
+    if (pread(view_fd, magic, sizeof(magic) - 1, LVM_AREA_OFFSET + LVM_MAGIC_OFFSET) < 0)
+        return;
+    if (strcmp(magic, LVM_MAGIC) != 0 || text_offset == 0 || text_offset > UINT32_MAX)
+        return;
+    if (pread(view_fd, text, sizeof(text) - 1, (off_t)(LVM_AREA_OFFSET + text_offset)) < 0)
+        return;
+    text[strcspn(text, " ")] = '\0';
+    disk_label_copy(ret, DISK_LABEL_BYTES, text);
 }
 
 static void note_signature(struct look_volume *v, const struct vs_json *signature)
@@ -191,20 +236,31 @@ static int look_into_volume(struct disk_claim *c, const struct walk *w, int libr
     if (program_run_json(PROGRAM_ARGV("wipefs", "--json", "--output=TYPE,LABEL,UUID,USAGE", device),
                          &output, why) < 0)
         return -EIO;
+    w->volume->obstacle = "it has no file system that is known here";
     for (const struct vs_json *signature = vs_json_first(vs_json_get(output, "signatures"));
          signature != NULL; signature = vs_json_next(signature)) {
         const char *type = cli_text(signature, "type"), *usage = cli_text(signature, "usage");
+        const char *obstacle;
 
         if (strcmp(usage, "partition-table") == 0) {
             w->volume->has_partition_table = true;
             continue;
         }
         note_signature(w->volume, signature);
-        if (strcmp(usage, "filesystem") != 0 || is_pool_member(view, type))
+        if (strcmp(type, "LVM2_member") == 0 && w->volume->label[0] == '\0')
+            read_volume_group(view, w->volume->label);
+        obstacle = find_obstacle(view, type, usage);
+        if (obstacle != NULL) {
+            w->volume->obstacle = obstacle;
             continue;
+        }
         if (fs_type != NULL && strcmp(fs_type, type) != 0)
             return vs_explain(-EIO, why, "it has the signatures of both %s and %s", fs_type, type);
         fs_type = type;
+    }
+    if (w->parity_uuid != NULL && strcmp(w->volume->uuid, w->parity_uuid) == 0) {
+        w->volume->obstacle = "it is not readable as a file system";
+        return 0;
     }
     return fs_type != NULL ? count_files(w, device, fs_type, library_fd, why) : 0;
 }
@@ -238,18 +294,19 @@ static int find_partitions(const struct disk_claim *c, struct disk_look *look, c
     return 0;
 }
 
-int disk_look_into(struct disk_claim *c, const char *library, struct disk_look *ret,
+int disk_look_into(struct disk_claim *c, const struct look_request *request, struct disk_look *ret,
                    char why[VS_WHY_BYTES])
 {
     VS_AUTO_FD int library_fd = -1;
     const struct look_volume *whole = &ret->volumes[0];
+    struct walk w = { ret, &ret->volumes[0], request->parity_uuid };
     int r;
 
-    if (library != NULL)
-        library_fd = open(library, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (request->library != NULL)
+        library_fd = open(request->library, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     memset(ret, 0, sizeof(*ret));
     ret->volumes[ret->volume_count++].bytes = c->bytes;
-    r = look_into_volume(c, &(struct walk){ ret, &ret->volumes[0] }, library_fd, why);
+    r = look_into_volume(c, &w, library_fd, why);
     if (r == 0 && whole->has_partition_table)
         r = find_partitions(c, ret, why);
     /* A node whose partition table is lost is still there. */
@@ -257,8 +314,10 @@ int disk_look_into(struct disk_claim *c, const char *library, struct disk_look *
         ret->volumes[ret->volume_count++] =
             (struct look_volume){ .start = IMAGE_PARTITION_START,
                                   .bytes = c->bytes - IMAGE_PARTITION_START };
-    for (unsigned i = 1; r == 0 && i < ret->volume_count; i++)
-        r = look_into_volume(c, &(struct walk){ ret, &ret->volumes[i] }, library_fd, why);
+    for (unsigned i = 1; r == 0 && i < ret->volume_count; i++) {
+        w.volume = &ret->volumes[i];
+        r = look_into_volume(c, &w, library_fd, why);
+    }
     return r;
 }
 
@@ -280,12 +339,12 @@ const char *look_volume_describe(const struct look_volume *v, char ret[DISK_NOTE
         snprintf(name, sizeof(name), "%s", v->kind[0] != '\0' ? v->kind : "unknown data");
     if (v->top_names[0] != '\0')
         snprintf(names, sizeof(names), " (%s)", v->top_names);
-    if (v->is_counted)
+    if (v->obstacle == NULL)
         snprintf(ret, DISK_NOTE_BYTES, "%.128s: %" PRIu64 " file%s, %s%s", name, v->files,
                  v->files == 1 ? "" : "s", cli_size(v->file_bytes, size), names);
     else
-        snprintf(ret, DISK_NOTE_BYTES, "%.128s: %s, in which no files can be seen", name,
-                 cli_size(v->bytes, size));
+        snprintf(ret, DISK_NOTE_BYTES, "%.128s: %s; no files could be counted: %s", name,
+                 cli_size(v->bytes, size), v->obstacle);
     return ret;
 }
 
@@ -301,12 +360,13 @@ static void *look_for_files(void *disk)
     int r = look != NULL ? disk_claim_open(&claim, d->device, d->sequence, false, why) : -ENOMEM;
 
     if (r == 0)
-        r = disk_look_into(&claim, NULL, look, why);
+        r = disk_look_into(&claim, &(struct look_request){}, look, why);
     disk_claim_close(&claim);
     if (r != 0) {
         host_disk_add_note(d, why);
         return NULL;
     }
+    d->was_read = true;
     v = disk_look_find(look, d->fs_uuid);
     if (look->node_count > 0 || look->has_mirror) {
         host_disk_add_note(d, "it has a V-Stack node or mirror");

@@ -20,8 +20,8 @@ struct look_volume {
     char kind[DISK_LABEL_BYTES]; /* its signatures, such as "xfs", apart from partition tables */
     char label[DISK_LABEL_BYTES], uuid[DISK_LABEL_BYTES];
     bool has_partition_table;
+    const char *obstacle; /* why its files are not counted; NULL if they are */
     /* Of a file system: */
-    bool is_counted;
     uint64_t files, file_bytes, used_bytes;
     uint64_t files_in_library;        /* with the same path and size */
     char top_names[LOOK_NAMES_BYTES]; /* the first few; "" if it is empty */
@@ -35,8 +35,13 @@ struct disk_look {
     bool has_mirror;
 };
 
-/* `library` is the mount point to compare the files with, or NULL. */
-int disk_look_into(struct disk_claim *c, const char *library, struct disk_look *ret,
+struct look_request {
+    const char *library;     /* the mount point to compare the files with, or NULL */
+    const char *parity_uuid; /* of a volume that only seems to be a file system, or NULL */
+};
+
+/* -EUCLEAN: a file system cannot be mounted, or one of its directories cannot be read. */
+int disk_look_into(struct disk_claim *c, const struct look_request *request, struct disk_look *ret,
                    char why[VS_WHY_BYTES]);
 
 /* Return the volume with this UUID, or NULL. */

@@ -120,6 +120,8 @@ int mount_settings_save(struct standalone *s);
 /* ---- interview_*.c: the answers come from the options, or else from the terminal ---- */
 
 int interview_disks(struct standalone *s);
+/* Call this after disk_look_for_files(). It changes the content of the disks that may be parity. */
+void interview_parity(struct standalone *s);
 int interview_services(struct standalone *s);
 /* Ask which folders to back up, if the mirror's disk cannot hold all. */
 int interview_backup_folders(struct standalone *s);

@@ -74,7 +74,8 @@ static int ask_to_keep_files(struct standalone *s, const struct host_disk *d)
     return standalone_fail(s, "nothing was changed");
 }
 
-static int settle_used_disks(struct standalone *s, const struct vs_json *status)
+static int settle_used_disks(struct standalone *s, enum disk_role role,
+                             const struct vs_json *status)
 {
     const struct erasure_request request = { .status = status,
                                              .may_ask = s->may_ask,
@@ -83,7 +84,7 @@ static int settle_used_disks(struct standalone *s, const struct vs_json *status)
     for (struct host_disk *d = s->disks->disks; d < s->disks->disks + s->disks->count; d++) {
         int keeps = d->content != DISK_USED;
 
-        if (d->role != DISK_FOR_LIBRARY)
+        if (d->role != role)
             continue;
         if (d->content == DISK_FILES && !d->is_mounted)
             keeps = ask_to_keep_files(s, d);
@@ -119,9 +120,20 @@ static void suggest_mirror(const struct standalone *s, char ret[DISK_CHOICE_BYTE
         snprintf(ret, DISK_CHOICE_BYTES, ANSWER_NONE);
 }
 
+/* A mirror cannot keep the files of its disk. The numbers of the list stay the same. */
+static void offer_other_disks_for_erasure(struct disk_list *list)
+{
+    for (struct host_disk *d = list->disks; d < list->disks + list->count; d++) {
+        const bool may_be_erased = d->is_used && d->has_unique_serial;
+
+        if (d->role == DISK_UNUSED && d->content == DISK_FILES && may_be_erased)
+            d->content = DISK_USED;
+    }
+}
+
 static int choose_mirror_disk(struct standalone *s)
 {
-    const struct disk_wish wish = { DISK_FOR_MIRROR, FOR_MIRROR, 1 };
+    struct disk_wish wish = { DISK_FOR_MIRROR, FOR_MIRROR, 1 };
     char usual[DISK_CHOICE_BYTES], typed[QUESTION_ANSWER_BYTES];
     const char *answer = s->args->mirror;
     int r = 0;
@@ -130,7 +142,9 @@ static int choose_mirror_disk(struct standalone *s)
         return disk_choice_by_path(s->disks, answer, &wish, s->why);
     if (answer == NULL && s->has_former_mirror)
         return 0;
-    if (answer == NULL && s->may_ask && disk_choice_count(s->disks, DISK_UNUSED, FOR_MIRROR) > 0) {
+    wish.contents |= DISK_OFFER(DISK_USED); /* never by an option */
+    if (answer == NULL && s->may_ask &&
+        disk_choice_count(s->disks, DISK_UNUSED, wish.contents) > 0) {
         suggest_mirror(s, usual);
         r = ask_for_disks(s, "Disk for a nightly mirror, or \"none\"", usual, &wish, typed);
         answer = typed;
@@ -181,8 +195,10 @@ int interview_disks(struct standalone *s)
     const bool offers_erasure = s->may_ask && s->args->disk_count == 0;
     CLI_AUTO_JSON struct vs_json *status = NULL;
 
-    if (s->may_ask || !s->has_library || s->args->disk_count > 0)
+    if (s->may_ask || !s->has_library || s->args->disk_count > 0) {
         disk_look_for_files(s->disks);
+        interview_parity(s);
+    }
     if (offers_erasure) {
         status = read_library_status(s);
         disk_erasure_offer(s->disks, status);
@@ -193,11 +209,17 @@ int interview_disks(struct standalone *s)
             disk_choice_print_unmounted_nodes(s->disks);
         puts(DISK_REUSE_ADVICE "\n");
     }
-    if (choose_library_disks(s) < 0 || (offers_erasure && settle_used_disks(s, status) < 0))
+    if (choose_library_disks(s) < 0)
+        return -EINVAL;
+    if (offers_erasure && settle_used_disks(s, DISK_FOR_LIBRARY, status) < 0)
         return -EINVAL;
     if (!s->has_library && disk_choice_count(s->disks, DISK_FOR_LIBRARY, ~0u) == 0)
         return explain_missing_disks(s);
-    if (choose_mirror_disk(s) < 0 || disks_plan(s->disks, s->why) < 0 || note_mirror(s) < 0)
+    if (offers_erasure)
+        offer_other_disks_for_erasure(s->disks);
+    if (choose_mirror_disk(s) < 0 || settle_used_disks(s, DISK_FOR_MIRROR, status) < 0)
+        return -EINVAL;
+    if (disks_plan(s->disks, s->why) < 0 || note_mirror(s) < 0)
         return -EINVAL;
     if (s->has_library)
         return 0;

@@ -124,9 +124,19 @@ give_serial other OTHER-0002
 used_disk :
 mkfs.btrfs -q "$disk" "$DISKS/other"
 untouched=$(changes_of other)
-refused 'btrfs: 1.0 GiB, in which no files can be seen' "${declining[@]}"
+refused 'btrfs: 1.0 GiB; no files could be counted: it is a member of a pool' "${declining[@]}"
 equal "sectors of the other disk" "$(changes_of other)" "$untouched"
 remove_disk other
+
+echo "== LUKS, LVM and ZFS show their kind and name, and why there is no count"
+used_disk "cryptsetup luksFormat -q --label Vault --pbkdf pbkdf2 --pbkdf-force-iterations 1000 '$image' '$WORK/files/video'"
+refused 'crypto_LUKS, "Vault": 1.0 GiB; no files could be counted: it is encrypted' "${declining[@]}"
+used_disk :
+vgcreate -q --driverloaded n --devices "$device" --autobackup n tank "$device"
+refused 'LVM2_member, "tank": 1.0 GiB; no files could be counted: they are in logical volumes' "${declining[@]}"
+# Made by zfs-fuse 0.7: zpool create tank FILE, and zpool export.
+used_disk "tar -C '$DISKS' -xJf '$ROOT/tests/e2e/zfs_member.tar.xz'; mv '$DISKS/zfs_member' '$image'"
+refused 'zfs_member, "tank": 1.0 GiB; no files could be counted: it is a member of a pool' "${declining[@]}"
 
 echo "== a mirror or a node, where the list does not look"
 used_disk "mkfs.btrfs -q '$image'"
@@ -170,3 +180,26 @@ vs_mount
 refused 'nothing was changed' "$terminal" 'see=Use USED-0001' 'key=n\n' -- "${add[@]}"
 has_no_view() { [ -z "$(losetup --noheadings --associated "$device")" ]; }
 await "$PATIENCE_S" has_no_view
+
+echo "== a mirror, as the list sees it"
+mkdir "$WORK/files/.vstackfs-mirror"
+used_disk "ext4 '$image'"
+refused 'a V-Stack mirror'
+rmdir "$WORK/files/.vstackfs-mirror"
+
+echo "== the library has a node with its serial number, which cannot be seen in LUKS"
+used_disk "ext4 '$image'"
+export VSTACK_SMART_DIR=$WORK
+echo '{"serial_number": "USED-0001", "smart_status": {"passed": true}}' >"$WORK/${device##*/}-$(<"/sys/block/${device##*/}/diskseq").json"
+vs_umount
+mount "$disk" /mnt/old
+mkdir /mnt/old/.node
+vs_mount
+vs node add /mnt/old/.node --mount "$MNT"
+await "$PATIENCE_S" status_is '.nodes[5].serial' USED-0001
+await "$PATIENCE_S" grep -rqa USED-0001 "$DATA/meta" # Repair records it.
+vs_umount
+umount /mnt/old
+cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 "$device" "$WORK/files/video"
+vs_mount
+refused 'the library has a node on it'

@@ -40,7 +40,7 @@ dialog 'see=serial number' "run=mount --bind $DISKS/other $device" 'key=0001\n' 
 umount "$device"
 says 'ext4, "Holidays": 3 files, [0-9.]+ MiB \((Shows, only|only, Shows)\)'
 says 'the library has 1 of them'
-says 'swap: 100.0 MiB, in which no files can be seen'
+says 'swap: 100.0 MiB; no files could be counted: it has no file system'
 says 'n6 is a new node in /mnt/disk1'
 equal "sectors of the other disk" "$(changes_of other)" "$untouched"
 equal partitions "$(/usr/bin/lsblk -nbro SIZE "$device" | xargs)" "$((1024 * MIB)) $((1022 * MIB))"

@@ -23,11 +23,7 @@ mkdir "$WORK/parity"
 cp "$WORK/video" "$WORK/parity/snapraid.parity"
 mkfs.ext4 -q -J size=4 -T largefile -d "$WORK/parity" "$DISKS/parity2"
 nas_install nas
-nas python3 -c 'import os, stat
-os.mknod("/dev/loop-control", stat.S_IFCHR, os.makedev(10, 237))
-for n in range(256):
-    if not os.path.exists("/dev/loop%d" % n):
-        os.mknod("/dev/loop%d" % n, stat.S_IFBLK, os.makedev(7, n))'
+nas_plug_loop_devices
 
 all_changes() { for name in data{1,2,3} parity{1,2}; do changes_of "$name"; done; }
 move_is() { [ "$(nas_status "$1")" = "$2" ]; }
