@@ -7,7 +7,10 @@
 #include "common/base/log.h"
 #include "common/os/text_file.h"
 #include "common/os/thread.h"
+#include "fs/admin/host/machine_record.h"
+#include "fs/admin/standalone/standalone.h"
 #include "fs/mount/inode/vsfs.h"
+#include "fs/mount/point/mount_unit.h"
 #include "fs/mount/start/path.h"
 #include "meta/client/renumbering.h"
 #include "meta/client/root_attr.h"
@@ -406,6 +409,16 @@ static int explain_failure(const struct vsfs *fs, int err, char why[VS_WHY_BYTES
         vs_err_text(err));
 }
 
+/* Whoever has a former id now would get that user's files, and setup would later give that user
+ * the new ones. A mount by hand may be a drill, which must change nothing. */
+static bool serves_before_setup(const struct vsfs *fs)
+{
+    char path[DATA_PATH_BYTES];
+
+    data_path_pinned(fs, MACHINE_RECORD_FILE, path);
+    return access(path, F_OK) == 0 && geteuid() == 0 && mount_unit_has_process(getpid());
+}
+
 int renumber_if_requested(struct vsfs *fs, char why[VS_WHY_BYTES])
 {
     char request_path[DATA_PATH_BYTES], plan_path[DATA_PATH_BYTES];
@@ -415,7 +428,11 @@ int renumber_if_requested(struct vsfs *fs, char why[VS_WHY_BYTES])
 
     data_path_pinned(fs, RENUMBERING_FILE, request_path);
     data_path_pinned(fs, PLAN_FILE, plan_path);
-    if (fs->metas != NULL || fs->opt.read_only || access(request_path, F_OK) < 0)
+    if (fs->metas != NULL || fs->opt.read_only)
+        return 0;
+    if (serves_before_setup(fs) && standalone_adopt_former_accounts(fs->opt.data_dir, why) < 0)
+        return -EIO;
+    if (access(request_path, F_OK) < 0)
         return 0;
     r = read_list(fs->meta, &all);
     if (r == 0)

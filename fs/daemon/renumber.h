@@ -1,5 +1,6 @@
 /* renumber: gives the inodes of a library the ids that setup has requested in RENUMBERING_FILE
- * (meta/client/renumbering.h): their owners, groups and ACL entries, also in the trash.
+ * (meta/client/renumbering.h): their owners, groups and ACL entries, also in the trash. If the unit
+ * starts between `recover` and setup, the mount makes that request itself.
  *
  * Happy path: before the mount serves, the final state of each inode that changes is saved in a
  * plan. The plan is carried out, the library lists the renumbering, and both files are removed.

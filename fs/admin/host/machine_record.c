@@ -6,6 +6,7 @@
 #include "fs/admin/host/share_record.h"
 #include "fs/admin/host/unit_options.h"
 #include "fs/admin/host/units.h"
+#include "fs/mount/report/move_record.h"
 #include "fs/mount/start/path.h"
 #include "fs/web/users.h"
 #include <glob.h>
@@ -135,6 +136,39 @@ static struct vs_json *mirrors_list(void)
     return list;
 }
 
+/* ---- the move ---- */
+
+/* The progress is left out, because each change of the record is a write to the disks. */
+static void move_add(struct vs_json *record, const char *data)
+{
+    struct vs_json *move = move_record_report(data), *lasting, *sources;
+
+    if (move == NULL)
+        return;
+    sources = vs_json_array();
+    for (const struct vs_json *source = vs_json_first(vs_json_get(move, "sources"));
+         vs_json_text(source) != NULL; source = vs_json_next(source))
+        vs_json_add_text(sources, vs_json_text(source));
+    vs_json_free(move);
+    lasting = vs_json_object();
+    vs_json_set(lasting, "sources", sources);
+    vs_json_set(record, "move", lasting);
+}
+
+int machine_record_restore_move(const struct vs_buf *text, const char *data)
+{
+    struct vs_json *present = move_record_report(data), *record = NULL;
+    int r = 0;
+
+    if (present == NULL && text->len > 0)
+        (void)vs_json_parse((const char *)text->data, text->len, &record); /* It may be anything. */
+    if (vs_json_get(record, "move") != NULL)
+        r = move_record_save(data, vs_json_get(record, "move"));
+    vs_json_free(record);
+    vs_json_free(present);
+    return r;
+}
+
 /* ---- the record ---- */
 
 /* Setup writes an unedited file itself, as its version then has it. */
@@ -191,5 +225,6 @@ struct vs_json *machine_record_make(const char *data)
     vs_json_set(j, "web_users", users_list(users));
     account_list_add(j);
     share_add(j);
+    move_add(j, data);
     return j;
 }

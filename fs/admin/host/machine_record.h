@@ -7,6 +7,7 @@
 #ifndef VS_FS_ADMIN_HOST_MACHINE_RECORD_H
 #define VS_FS_ADMIN_HOST_MACHINE_RECORD_H
 
+#include "common/base/buf.h"
 #include "common/base/json.h"
 #include "fs/admin/support/account_list.h"
 
@@ -23,6 +24,10 @@ struct vs_json *machine_record_make(const char *data);
 /* Return the options of a record from the disks as the mount's parser reads them: one element for
  * each, also from a list after -o. What it refuses is "omitted". The caller frees the array. */
 struct vs_json *machine_record_options(const struct vs_json *record);
+
+/* If the text of a record says that files have not moved in, give the data directory the record of
+ * that move (fs/mount/report/move_record.h), unless it has one. Returns 0 or a negative errno. */
+int machine_record_restore_move(const struct vs_buf *text, const char *data);
 
 /* Return whether nobody has given mount.conf an option, or has run setup. */
 bool machine_is_unconfigured(void);

@@ -281,6 +281,8 @@ static int install(struct recover *rec)
         r = text_file_save(recover_path(rec, "encrypted", path), "", 0600);
     if (r == 0)
         r = leave_machine_record(rec, &staged.machine);
+    if (r == 0 && !rec->is_cluster)
+        r = machine_record_restore_move(&staged.machine, rec->data);
     recover_meta_close(&staged);
     for (unsigned i = 0; r == 0 && i < rec->meta_count; i++)
         r = set_aside(rec, rec->metas[i].dir);

@@ -21,6 +21,10 @@ int standalone_setup(const struct cli_args *a);
  * are none, this machine was not set up that way, or the caller is not root. */
 bool standalone_find_differences(char ret[STANDALONE_NAMES_BYTES]);
 
+/* For a mount that serves between `recover` and setup: create the missing accounts of the former
+ * machine, and request the renumbering, as setup would. Nobody joins a group. */
+int standalone_adopt_former_accounts(const char *data, char why[VS_WHY_BYTES]);
+
 /* Create the missing accounts that have files in `record` (fs/admin/support/account_list.h), and
  * fill in the ids that differ now. Nobody joins a group. Each change is named on standard error. */
 struct renumbering;

@@ -368,6 +368,26 @@ const struct step step_accounts = { .name = "accounts",
                                     .prepare = accounts_prepare,
                                     .apply = accounts_apply };
 
+/* ---- a mount before setup ---- */
+
+int standalone_adopt_former_accounts(const char *data, char why[VS_WHY_BYTES])
+{
+    const struct cli_args args = { .data = data };
+    struct standalone *s = standalone_new(&args);
+    int r;
+
+    if (s == NULL)
+        return vs_explain(-ENOMEM, why, "out of memory");
+    r = create_all_accounts(s);
+    if (r == 0 && accounts_need_renumbering(s))
+        r = request_renumbering(s);
+    if (r < 0)
+        vs_why_printf(why, "cannot restore the owners of the files (%.800s); run: vstackfs setup",
+                      s->why);
+    standalone_free(s);
+    return r;
+}
+
 /* ---- the owners of a mirror's files ---- */
 
 static void print_owner(enum id_kind kind, const struct vs_json *account)

@@ -15,8 +15,11 @@
 
 #define HIDDEN_SUFFIX "/" NODE_DIR_HIDDEN
 
+/* On a new system disk the sources may have other mount points, and the service is not enabled. */
 static bool move_differs(const struct standalone *s)
 {
+    if (vs_json_get(s->former, "move") != NULL && standalone_data_has(s, VERDICT_MOVE_FILE))
+        return true;
     return disk_choice_count(s->disks, DISK_FOR_LIBRARY, DISK_OFFER(DISK_FILES)) > 0;
 }
 

@@ -1,6 +1,6 @@
 /* move_record: DATA/move.json, which exists while files on the library's disks have not moved into
  * it (docs/FORMAT.md). `setup` creates it, `vstackfs move` updates and removes it, and the mount
- * reports it. No deletion depends on its numbers.
+ * reports it. `recover` restores it without its numbers, on which no deletion depends.
  *
  * Failure: negative errnos. Threads: any that may block; writers hold the lock. */
 #ifndef VS_FS_MOUNT_REPORT_MOVE_RECORD_H
