@@ -22,6 +22,16 @@ is_documented() {
     diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog)
 }
 
+# is_quoted_in GUIDE: each line of its run of setup is in the last dialog. "..." stands for the rest of a line, or for lines.
+is_quoted_in() {
+    local line
+    # shellcheck disable=SC2016  # for sed
+    sed -n '/^anna@nas:~$ sudo vstackfs setup$/,/^```/p' "$1" | sed -E '1d; $d; s/ *\.\.\.$//; s/ +/ /g; s/ $//' >/run/quoted
+    [ -s /run/quoted ]
+    tr -s ' ' </run/dialog >/run/shown
+    while IFS= read -r line; do grep -qF -- "$line" /run/shown || { echo "not shown: $line"; return 1; }; done </run/quoted
+}
+
 state_is() {
     [ "$(vstackfs status --json | jq -r '"\(.state) \([.nodes[] | select(.state == "up")] | length) \(.tolerates.disks)"')" = "$1" ]
 }
@@ -120,11 +130,11 @@ boot_3() {
     refute journalctl -b -u vstackfs --grep 'no Landlock'
 
     say "a disk with an unreadable sector is refused"
-    refute dialog 'see=Number' 'key=2\n' 'see=Format EXAMPLE-E1' 'key=y\n' -- node replace n3
+    refute dialog -- node replace n3 /dev/disk/by-id/ata-Example_HD20_EXAMPLE-E1
     grep 'unreadable at 97 MiB' /run/dialog
 
     say "the new disk and a used one swap names between the plan and the answer"
-    refute dialog 'see=Number' 'key=1\n' 'see=Format EXAMPLE-A7' 'run=swap_names A7 D1' 'key=y\n' -- node replace n3
+    refute dialog 'see=Format EXAMPLE-A7' 'run=swap_names A7 D1' 'key=y\n' -- node replace n3
     grep 'disconnected since it was listed' /run/dialog
 
     say "the dead disk is replaced"
@@ -165,6 +175,40 @@ boot_5() {
     systemctl unmask --runtime mnt-mirror.mount
     systemctl start vstack-mirror@main
     vstackfs status
+}
+
+files_on_old_disks() {
+    find /mnt/disk* -name .node -prune -o -type f -print | wc -l
+}
+
+has_moved_a_third() {
+    [ "$(files_on_old_disks)" -le $(($(wc -l <sums) * 2 / 3)) ]
+}
+
+boot_6() {
+    say "three data disks and two parity disks of Unraid, on Linux $(uname -r)"
+    install_package
+    dialog 'see="Parity"' 'key=E-P1\n' 'see=library [none]' 'key=1-5\n' 'see=number [no]' 'key=E-P1\n' 'see=number [no]' 'key=E-P2\n' \
+        see=EXAMPLE-U1 'key=\n' see=EXAMPLE-U2 'key=\n' see=EXAMPLE-U3 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts 'key=none\n' \
+        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=ERASE 2 used disks' 'key=y\n' 'see=Start the move?' 'key=y\n' -- setup
+    is_quoted_in MIGRATION.md
+    prints 'files are unprotected' vstackfs status
+    await has_moved_a_third
+    say "the power is cut, with $(files_on_old_disks) of $(wc -l <sums) files on the old disks"
+    trap 'sleep infinity' EXIT # The machine must not shut down.
+}
+
+boot_7() {
+    say "the move continues by itself, with the disks in another order"
+    await state_is 'ok 5 2'
+    journalctl -b -o cat -u vstack-move >/run/move
+    grep -E ' [1-9][0-9]* deleted from the source' /run/move >/run/moved
+    say "$(</run/moved)"
+    grep 'All files have moved' /run/move
+    [ "$(files_on_old_disks)" = 0 ]
+    (cd /mnt/videos && find Movies Shows -type f -exec sha256sum {} +) | sort | diff <(sort sums) -
+    vstackfs fsck --verify
+    vstackfs doctor
 }
 
 run_this_boot
