@@ -75,6 +75,7 @@ power_on() {
     for name in "${@:2}"; do
         file=$disks/$name
         [ "$name" != E1 ] || file=blkdebug:$disks/faults:$file
+        [[ $name != U* ]] || file+=,throttling.bps-read=2000000 # so that the move lasts
         hardware+=(-drive "if=none,format=raw,rerror=report,id=$name,file=$file")
         if [[ $name == [BC]* ]]; then
             hardware+=(-device "usb-bot,id=usb$name,serial=EXAMPLE-$name"

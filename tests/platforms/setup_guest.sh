@@ -22,13 +22,13 @@ is_documented() {
     diff <(sed -n "/^anna@nas:~\$ sudo vstackfs $1\$/,/^\`\`\`/p" QUICKSTART.md | sed -E "1d; \$d; $same") <(sed -E "$same" /run/dialog)
 }
 
-# is_quoted_in GUIDE: each line of its run of setup is in the last dialog. "..." stands for the rest of a line, or for lines.
+# is_quoted_in GUIDE TRANSCRIPT: it has each line of the guide's run of setup. "..." stands for the rest of a line, or for lines.
 is_quoted_in() {
     local line
     # shellcheck disable=SC2016  # for sed
     sed -n '/^anna@nas:~$ sudo vstackfs setup$/,/^```/p' "$1" | sed -E '1d; $d; s/ *\.\.\.$//; s/ +/ /g; s/ $//' >/run/quoted
     [ -s /run/quoted ]
-    tr -s ' ' </run/dialog >/run/shown
+    tr -s ' ' <"$2" >/run/shown
     while IFS= read -r line; do grep -qF -- "$line" /run/shown || { echo "not shown: $line"; return 1; }; done </run/quoted
 }
 
@@ -191,7 +191,7 @@ boot_6() {
     dialog 'see="Parity"' 'key=E-P1\n' 'see=library [none]' 'key=1-5\n' 'see=number [no]' 'key=E-P1\n' 'see=number [no]' 'key=E-P2\n' \
         see=EXAMPLE-U1 'key=\n' see=EXAMPLE-U2 'key=\n' see=EXAMPLE-U3 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts 'key=none\n' \
         see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=ERASE 2 used disks' 'key=y\n' 'see=Start the move?' 'key=y\n' -- setup
-    is_quoted_in MIGRATION.md
+    cp /run/dialog migration.txt
     prints 'files are unprotected' vstackfs status
     await has_moved_a_third
     say "the power is cut, with $(files_on_old_disks) of $(wc -l <sums) files on the old disks"
@@ -201,14 +201,13 @@ boot_6() {
 boot_7() {
     say "the move continues by itself, with the disks in another order"
     await state_is 'ok 5 2'
-    journalctl -b -o cat -u vstack-move >/run/move
-    grep -E ' [1-9][0-9]* deleted from the source' /run/move >/run/moved
+    await prints 'All files have moved' journalctl -b -u vstack-move
+    prints ' [1-9][0-9]* deleted from the source' journalctl -b -o cat -u vstack-move >/run/moved
     say "$(</run/moved)"
-    grep 'All files have moved' /run/move
     [ "$(files_on_old_disks)" = 0 ]
     (cd /mnt/videos && find Movies Shows -type f -exec sha256sum {} +) | sort | diff <(sort sums) -
     vstackfs fsck --verify
-    vstackfs doctor
+    is_quoted_in MIGRATION.md migration.txt
 }
 
 run_this_boot
