@@ -281,6 +281,8 @@ static int copy_scanned(struct command *m)
         code = check_before_start(m);
     if (code == 0 && c->is_restore && !a->only_damaged)
         code = restore_owners(c, a->dry_run);
+    if (code == 0 && m->watcher != NULL && m->watcher->former_accounts != NULL)
+        code = restore_owners_from(c, m->watcher->former_accounts, a->dry_run);
     has_started = code == 0 && !a->dry_run;
     if (code == 0 && c->is_restore)
         code = restore_repair(c, a->dry_run);

@@ -9,7 +9,8 @@
 struct import_watcher {
     /* Several times a second after the scan, and once at the end. */
     void (*on_progress)(struct import_watcher *w, const struct copy *c);
-    bool was_interrupted; /* by a signal; set at the end */
+    struct vs_json *former_accounts; /* whose ids the sources have; NULL: this machine's */
+    bool was_interrupted;            /* by a signal; set at the end */
 };
 
 /* Returns the exit code. */

@@ -138,5 +138,7 @@ int cli_move(struct cli_args *a)
     if (r < 0)
         return cli_fail("%s: cannot read the record of the move: %s", m.data, vs_err_text(r));
     m.record = record;
+    if (move_record_has_accounts(record))
+        m.watcher.former_accounts = record;
     return finish_move(&m, import_sources(&m, a->mount, status));
 }

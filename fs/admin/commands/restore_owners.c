@@ -54,11 +54,23 @@ static void mark_owners(const struct copy *c, struct vs_json *record)
     }
 }
 
+int restore_owners_from(const struct copy *c, struct vs_json *record, bool is_dry_run)
+{
+    struct renumbering ids = { .trash_end = 0 };
+    char why[VS_WHY_BYTES];
+
+    mark_owners(c, record);
+    if (*c->is_stopped)
+        return cli_fail("interrupted; nothing was restored");
+    if (standalone_restore_owners(record, is_dry_run, &ids, why) < 0)
+        return cli_fail("%s", why);
+    mirror_owners_translate(&ids, c->library.device);
+    return 0;
+}
+
 int restore_owners(const struct copy *c, bool is_dry_run)
 {
     CLI_AUTO_JSON struct vs_json *record = NULL;
-    struct renumbering ids = { .trash_end = 0 };
-    char why[VS_WHY_BYTES];
     int r;
 
     if (!mirror_owners_apply() || !mount_unit_has_mount(c->library.mount))
@@ -70,11 +82,5 @@ int restore_owners(const struct copy *c, bool is_dry_run)
         return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/" MIRROR_OWNERS_NAME
                         ": %s; remove it to restore the owners by number",
                         c->sources->path, vs_err_text(r));
-    mark_owners(c, record);
-    if (*c->is_stopped)
-        return cli_fail("interrupted; nothing was restored");
-    if (standalone_restore_owners(record, is_dry_run, &ids, why) < 0)
-        return cli_fail("%s", why);
-    mirror_owners_translate(&ids, c->library.device);
-    return 0;
+    return restore_owners_from(c, record, is_dry_run);
 }

@@ -7,5 +7,7 @@
 
 /* `c` has scanned the mirror. Returns the exit code. */
 int restore_owners(const struct copy *c, bool is_dry_run);
+/* The same for any sources, with the ids of `record` (fs/admin/support/account_list.h). */
+int restore_owners_from(const struct copy *c, struct vs_json *record, bool is_dry_run);
 
 #endif

@@ -6,6 +6,7 @@
 #include "fs/admin/host/share_record.h"
 #include "fs/admin/host/unit_options.h"
 #include "fs/admin/host/units.h"
+#include "fs/admin/support/command.h"
 #include "fs/mount/report/move_record.h"
 #include "fs/mount/start/path.h"
 #include "fs/web/users.h"
@@ -141,32 +142,33 @@ static struct vs_json *mirrors_list(void)
 /* The progress is left out, because each change of the record is a write to the disks. */
 static void move_add(struct vs_json *record, const char *data)
 {
-    struct vs_json *move = move_record_report(data), *lasting, *sources;
+    struct vs_json *move = NULL, *lasting;
 
-    if (move == NULL)
+    if (move_record_load(data, &move) == -ENOENT)
         return;
-    sources = vs_json_array();
-    for (const struct vs_json *source = vs_json_first(vs_json_get(move, "sources"));
-         vs_json_text(source) != NULL; source = vs_json_next(source))
-        vs_json_add_text(sources, vs_json_text(source));
-    vs_json_free(move);
     lasting = vs_json_object();
-    vs_json_set(lasting, "sources", sources);
+    move_record_copy_member(lasting, move, "sources");
+    move_record_copy_accounts(lasting, move);
     vs_json_set(record, "move", lasting);
+    vs_json_free(move);
 }
 
 int machine_record_restore_move(const struct vs_buf *text, const char *data)
 {
-    struct vs_json *present = move_record_report(data), *record = NULL;
-    int r = 0;
+    CLI_AUTO_JSON struct vs_json *present = NULL, *record = NULL;
+    CLI_AUTO_JSON struct vs_json *restored = vs_json_object();
+    const struct vs_json *move;
 
-    if (present == NULL && text->len > 0)
-        (void)vs_json_parse((const char *)text->data, text->len, &record); /* It may be anything. */
-    if (vs_json_get(record, "move") != NULL)
-        r = move_record_save(data, vs_json_get(record, "move"));
-    vs_json_free(record);
-    vs_json_free(present);
-    return r;
+    if (move_record_load(data, &present) != -ENOENT || text->len == 0)
+        return 0;
+    (void)vs_json_parse((const char *)text->data, text->len, &record); /* It may be anything. */
+    move = vs_json_get(record, "move");
+    if (move == NULL)
+        return 0;
+    move_record_copy_member(restored, move, "sources");
+    /* The files have the ids of the machine on which the move was planned. */
+    move_record_copy_accounts(restored, move_record_has_accounts(move) ? move : record);
+    return move_record_save(data, restored);
 }
 
 /* ---- the record ---- */

@@ -109,13 +109,15 @@ static bool confirm_move(const struct vs_json *sources, const struct vs_json *pl
 static int move_apply(struct standalone *s)
 {
     CLI_AUTO_JSON struct vs_json *status = cli_read_status(s->mountpoint), *plan = NULL;
-    CLI_AUTO_JSON struct vs_json *record = vs_json_object();
+    CLI_AUTO_JSON struct vs_json *record = vs_json_object(), *earlier = NULL;
     const struct vs_json *sources;
     bool fits = false;
 
     if (vs_json_get(status, "nodes") == NULL)
         return standalone_fail(s, "the library does not list its disks");
     vs_json_set(record, "sources", find_sources(status));
+    if (move_record_load(s->data, &earlier) == 0)
+        move_record_copy_accounts(record, earlier);
     sources = vs_json_get(record, "sources");
     if (vs_json_count(sources) == 0)
         return 0;

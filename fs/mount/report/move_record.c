@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 
 #define LOCK_NAME "move.lock"
 
@@ -43,6 +44,27 @@ int move_record_remove(const char *data)
     return text_file_remove(path_of(data, VERDICT_MOVE_FILE, path));
 }
 
+bool move_record_has_accounts(const struct vs_json *record)
+{
+    return vs_json_get(record, "users") != NULL;
+}
+
+void move_record_copy_member(struct vs_json *to, const struct vs_json *from, const char *key)
+{
+    const struct vs_json *member = vs_json_get(from, key);
+    VS_AUTO_FREE char *text = member != NULL ? vs_json_print(member, false) : NULL;
+    struct vs_json *copy;
+
+    if (text != NULL && vs_json_parse(text, strlen(text), &copy) == 0)
+        vs_json_set(to, key, copy);
+}
+
+void move_record_copy_accounts(struct vs_json *to, const struct vs_json *from)
+{
+    move_record_copy_member(to, from, "users");
+    move_record_copy_member(to, from, "groups");
+}
+
 /* Unlike flock(), this kind of lock can be tested without taking it. */
 int move_record_lock(const char *data)
 {
@@ -67,18 +89,22 @@ static bool is_locked(const char *data)
     return fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
+/* The accounts are not for every reader of the status. */
 struct vs_json *move_record_report(const char *data)
 {
-    struct vs_json *record = NULL;
+    static const char *const reported[] = { "sources",    "bytes",        "bytes_left",
+                                            "files_left", "seconds_left", "failed" };
+    struct vs_json *record = NULL, *report;
     const int r = move_record_load(data, &record);
 
     if (r == -ENOENT)
         return NULL;
-    if (r < 0 || !vs_json_is_object(record)) { /* Nothing shows that the files have moved. */
-        vs_json_free(record);
-        record = vs_json_object();
-        vs_json_set_bool(record, "failed", true);
-    }
-    vs_json_set_bool(record, "running", is_locked(data));
-    return record;
+    report = vs_json_object();
+    for (size_t i = 0; i < sizeof(reported) / sizeof(reported[0]); i++)
+        move_record_copy_member(report, record, reported[i]);
+    if (!vs_json_is_object(record)) /* Nothing shows that the files have moved. */
+        vs_json_set_bool(report, "failed", true);
+    vs_json_set_bool(report, "running", is_locked(data));
+    vs_json_free(record);
+    return report;
 }

@@ -15,7 +15,8 @@ has_unmoved_files() { equal status "$(nas_status '"\(.state) \(any(.problems[]; 
 
 nas_install old
 # shellcheck disable=SC2016  # for that shell
-nas sh -ec 'for n in 1 2 3; do mount --mkdir /dev/disk/by-id/data$n /mnt/old$n; done; useradd -u 4001 ben; useradd -u 4002 dora'
+nas sh -ec 'for n in 1 2 3; do mount --mkdir /dev/disk/by-id/data$n /mnt/old$n; done; useradd -u 4001 ben; useradd -u 4002 dora
+    useradd -u 4000 fay; chown ben: /mnt/old2/Shows/2; chown fay: /mnt/old3/Shows/3'
 nas_setup --disk=/mnt/old{1,2,3}
 nas vstackfs import --move /mnt/old1 /mnt/videos
 # shellcheck disable=SC2016  # for that shell
@@ -26,9 +27,10 @@ nas_install new
 exits 3 nas_dialog 'see=Mount these disks?' 'key=y\n'
 nas vstackfs recover --yes
 
-echo "== the unit is started before setup; carl has ben's id, and eve would get dora's"
-nas sh -ec 'useradd -u 4001 carl; systemctl start vstackfs; useradd eve'
+echo "== the unit is started before setup; gus has fay's id, carl has ben's, and eve would get dora's"
+nas sh -ec 'useradd -u 4000 gus; useradd -u 4001 carl; systemctl start vstackfs; useradd eve'
 has_unmoved_files
+equal "accounts in the status" "$(nas_status '.move | tostring | test("dora") | tostring')" false
 for user in carl eve; do
     as $user touch /mnt/videos/all/of-$user
     for owner in ben dora; do refute as $user cat /mnt/videos/all/of-$owner; done
@@ -41,3 +43,4 @@ await "$PATIENCE_S" nas test ! -e /var/lib/vstack/move.json
 nas sh -c 'cd /mnt/videos && sha256sum --check /case/sums'
 equal "files on the old disks" "$(nas find /mnt/disk{1,2,3} -name .node -prune -o -type f -print)" ''
 equal owners "$(nas stat -c %U:%G /mnt/videos/all/of-{ben,carl,dora,eve} | xargs)" 'ben:ben carl:media dora:dora eve:media'
+equal "owners of the files that have moved" "$(nas stat -c %U:%G /mnt/videos/Shows/{1,2,3} | xargs)" 'root:root ben:ben fay:fay'
