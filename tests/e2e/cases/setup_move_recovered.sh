@@ -44,3 +44,8 @@ nas sh -c 'cd /mnt/videos && sha256sum --check /case/sums'
 equal "files on the old disks" "$(nas find /mnt/disk{1,2,3} -name .node -prune -o -type f -print)" ''
 equal owners "$(nas stat -c %U:%G /mnt/videos/all/of-{ben,carl,dora,eve} | xargs)" 'ben:ben carl:media dora:dora eve:media'
 equal "owners of the files that have moved" "$(nas stat -c %U:%G /mnt/videos/Shows/{1,2,3} | xargs)" 'root:root ben:ben fay:fay'
+
+echo "== the record of a released version"
+jq '.sources = ["/mnt/disk1"]' "$ROOT/tests/released/dbe303f2/move.json" | nas sh -c 'cat >/var/lib/vstack/move.json'
+nas sh -ec 'install -o 4001 /case/password /mnt/disk1/later; vstackfs move'
+equal owner "$(nas stat -c %U /mnt/videos/later)" ben
