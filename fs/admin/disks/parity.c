@@ -1,4 +1,4 @@
-/* parity: Gaussian elimination over the bits of the UUIDs. Pure. */
+/* parity: Gaussian elimination over the bits of the UUIDs. */
 #include "fs/admin/disks/parity.h"
 #include "common/base/assert.h"
 #include <string.h>

@@ -5,7 +5,7 @@
  * also after they have changed. But that holds for each disk of the group, so it does not show
  * which one is the parity. The parity of a single disk is a copy, which list.h refuses.
  *
- * Pure. Threads: any. */
+ * Threads: any; it does no I/O. */
 #ifndef VS_FS_ADMIN_DISKS_PARITY_H
 #define VS_FS_ADMIN_DISKS_PARITY_H
 
