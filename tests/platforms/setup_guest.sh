@@ -190,7 +190,7 @@ boot_6() {
     install_package
     dialog 'see="Parity"' 'key=E-P1\n' 'see=library [none]' 'key=1-5\n' 'see=number [no]' 'key=E-P1\n' 'see=number [no]' 'key=E-P2\n' \
         see=EXAMPLE-U1 'key=\n' see=EXAMPLE-U2 'key=\n' see=EXAMPLE-U3 'key=\n' 'see=later. [y/N] ' 'key=\n' see=alerts 'key=none\n' \
-        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=ERASE 2 used disks' 'key=y\n' 'see=Start the move?' 'key=y\n' -- setup
+        see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=set this up? [y/N] ' 'key=y\n' 'see=the move? [y/N] ' 'key=y\n' -- setup
     cp /run/dialog migration.txt
     prints 'files are unprotected' vstackfs status
     await has_moved_a_third
