@@ -178,7 +178,7 @@ boot_5() {
 }
 
 files_on_old_disks() {
-    find /mnt/disk* -name .node -prune -o -type f -print | wc -l
+    find /mnt/disk{3,4,5} -name .node -prune -o -type f -print | wc -l
 }
 
 has_moved_a_third() {
