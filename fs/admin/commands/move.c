@@ -11,7 +11,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define SAVE_NS (10 * VS_NS_PER_S)
+#define SAVE_NS         (10 * VS_NS_PER_S)
+#define LATE_DISK_S_MAX 300
 
 struct move {
     struct import_watcher watcher;
@@ -76,9 +77,35 @@ static bool has_node_of_library(const char *source, const struct vs_json *status
     return false;
 }
 
-/* Returns the exit code of the import, or 1 if a source is left out. */
-static int import_sources(struct move *m, const char *mount, const struct vs_json *status)
+static bool has_down_node(const struct vs_json *status)
 {
+    const struct vs_json *node = vs_json_first(vs_json_get(status, "nodes"));
+
+    while (node != NULL && !cli_state_is(node, "down"))
+        node = vs_json_next(node);
+    return node != NULL;
+}
+
+/* At boot the library does not wait for a slow disk, and the next attempt would be an hour later.
+ * Returns the last status, or NULL. */
+static struct vs_json *await_late_disks(const char *mount)
+{
+    struct vs_json *status = cli_read_status(mount);
+
+    if (has_down_node(status))
+        fprintf(stderr, "Waiting for the disks that are down, at most %d s.\n", LATE_DISK_S_MAX);
+    for (unsigned waited_s = 0; waited_s < LATE_DISK_S_MAX && has_down_node(status); waited_s++) {
+        sleep(1);
+        vs_json_free(status);
+        status = cli_read_status(mount);
+    }
+    return status;
+}
+
+/* Returns the exit code of the import, or 1 if a source is left out. */
+static int import_sources(struct move *m, const char *mount)
+{
+    CLI_AUTO_JSON struct vs_json *status = await_late_disks(mount);
     const struct vs_json *source = vs_json_first(vs_json_get(m->record, "sources"));
     struct cli_args import = { .move = true };
     int code = 0;
@@ -140,5 +167,5 @@ int cli_move(struct cli_args *a)
     m.record = record;
     if (move_record_has_accounts(record))
         m.watcher.former_accounts = record;
-    return finish_move(&m, import_sources(&m, a->mount, status));
+    return finish_move(&m, import_sources(&m, a->mount));
 }

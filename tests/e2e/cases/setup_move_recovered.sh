@@ -45,7 +45,11 @@ equal "files on the old disks" "$(nas find /mnt/disk{1,2,3} -name .node -prune -
 equal owners "$(nas stat -c %U:%G /mnt/videos/all/of-{ben,carl,dora,eve} | xargs)" 'ben:ben carl:media dora:dora eve:media'
 equal "owners of the files that have moved" "$(nas stat -c %U:%G /mnt/videos/Shows/{1,2,3} | xargs)" 'root:root ben:ben fay:fay'
 
-echo "== the record of a released version"
+echo "== the record of a released version; the move waits for a disk that is mounted late"
 jq '.sources = ["/mnt/disk1"]' "$ROOT/tests/released/dbe303f2/move.json" | nas sh -c 'cat >/var/lib/vstack/move.json'
-nas sh -ec 'install -o 4001 /case/password /mnt/disk1/later; vstackfs move'
+nas sh -ec 'install -o 4001 /case/password /mnt/disk1/later; systemctl stop vstackfs; umount /mnt/disk1; systemctl start vstackfs'
+is_waiting() { nas journalctl -u vstack-move | finds 'Waiting for the disks that are down'; }
+await "$PATIENCE_S" is_waiting
+nas mount /mnt/disk1
+await "$PATIENCE_S" nas test ! -e /var/lib/vstack/move.json
 equal owner "$(nas stat -c %U /mnt/videos/later)" ben
