@@ -157,7 +157,7 @@ boot_5() {
     refute dialog 'see=Mount these disks?' 'key=y\n' -- setup
     grep 'sudo vstackfs recover' /run/dialog
     dialog 'see=[y/N]' 'key=y\n' -- recover
-    dialog see=alerts 'key=none\n' see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n' -- setup
+    dialog 'see=to add' 'key=\n' see=alerts 'key=none\n' see=password "key=$PASSWORD\n" see=more "key=$PASSWORD\n" 'see=Set this up?' 'key=y\n' -- setup
     grep 'settings are restored' /run/dialog
     grep 'vstackfs gc' /run/dialog
     await state_is 'ok 5 2'
