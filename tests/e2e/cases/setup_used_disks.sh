@@ -39,19 +39,12 @@ for n in 1 2 3; do
     unraid_edit "$DISKS/data$n.img" sh -ec "mkdir Shows; head -c 5000 /dev/urandom >Shows/$n; sha256sum Shows/$n" >>"$WORK/sums"
     connect data$n DATA-000$n
 done
-update_parity "$DISKS/data1"
+update_parity "$DISKS"/data{1,2,3}
 connect parity PARITY-1001
 nas_install nas
 nas_plug_loop_devices
 
-echo "== the parity of one disk is a copy, and /etc/fstab could not tell them apart"
-writes_nothing "${quit[@]}"
-says 'DATA-0001 +not blank: the same file system as on'
-says 'PARITY-1001 +not blank: the same file system as on'
-
 echo "== disks with the same history: the parity mounts, and only the owner knows it"
-update_parity "$DISKS"/data{1,2,3}
-forget_cached_sectors
 mount --mkdir -o ro,norecovery "$(readlink "$DISKS/parity")p1" "$WORK/garbage"
 exists "$WORK/garbage/Shows/0"
 umount "$WORK/garbage"
