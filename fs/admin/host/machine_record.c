@@ -6,6 +6,8 @@
 #include "fs/admin/host/share_record.h"
 #include "fs/admin/host/unit_options.h"
 #include "fs/admin/host/units.h"
+#include "fs/admin/support/command.h"
+#include "fs/mount/report/move_record.h"
 #include "fs/mount/start/path.h"
 #include "fs/web/users.h"
 #include <glob.h>
@@ -135,6 +137,40 @@ static struct vs_json *mirrors_list(void)
     return list;
 }
 
+/* ---- the move ---- */
+
+/* The progress is left out, because each change of the record is a write to the disks. */
+static void move_add(struct vs_json *record, const char *data)
+{
+    struct vs_json *move = NULL, *lasting;
+
+    if (move_record_load(data, &move) == -ENOENT)
+        return;
+    lasting = vs_json_object();
+    move_record_copy_member(lasting, move, "sources");
+    move_record_copy_accounts(lasting, move);
+    vs_json_set(record, "move", lasting);
+    vs_json_free(move);
+}
+
+int machine_record_restore_move(const struct vs_buf *text, const char *data)
+{
+    CLI_AUTO_JSON struct vs_json *present = NULL, *record = NULL;
+    CLI_AUTO_JSON struct vs_json *restored = vs_json_object();
+    const struct vs_json *move;
+
+    if (move_record_load(data, &present) != -ENOENT || text->len == 0)
+        return 0;
+    (void)vs_json_parse((const char *)text->data, text->len, &record); /* It may be anything. */
+    move = vs_json_get(record, "move");
+    if (move == NULL)
+        return 0;
+    move_record_copy_member(restored, move, "sources");
+    /* The files have the ids of the machine on which the move was planned. */
+    move_record_copy_accounts(restored, move_record_has_accounts(move) ? move : record);
+    return move_record_save(data, restored);
+}
+
 /* ---- the record ---- */
 
 /* Setup writes an unedited file itself, as its version then has it. */
@@ -191,5 +227,6 @@ struct vs_json *machine_record_make(const char *data)
     vs_json_set(j, "web_users", users_list(users));
     account_list_add(j);
     share_add(j);
+    move_add(j, data);
     return j;
 }
