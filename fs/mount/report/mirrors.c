@@ -17,6 +17,16 @@ static uint64_t created_ns(const struct ns_attr *attr)
     return (uint64_t)attr->btime.s * VS_NS_PER_S + attr->btime.ns;
 }
 
+void mirrors_format_identity(const struct ns_attr *root, uint64_t ino,
+                             const struct ns_attr *content, char ret[MIRRORS_IDENTITY_BYTES])
+{
+    /* The copy of the version before a repack is a copy of this one. */
+    const uint64_t version = content->version - ((content->flags & NS_F_REPACKED) != 0);
+
+    snprintf(ret, MIRRORS_IDENTITY_BYTES, "%" PRIx64 "-%" PRIx64 "-%" PRIx64 "-%" PRIx64,
+             created_ns(root), ino, created_ns(content), version);
+}
+
 int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BYTES])
 {
     struct ns_attr unused;
@@ -35,8 +45,6 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
 
     if (r == 0) {
         file.attr = i.attr;
-        if ((i.attr.flags & NS_F_REPACKED) != 0)
-            file.attr.version--; /* The copy of that version is a copy of this one. */
         file_info_close(&i);
     } else if (r == -EISDIR) {
         r = meta_call(fs->meta, &file);
@@ -45,8 +53,7 @@ int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino
     if (r == 0)
         r = meta_call(fs->meta, &root);
     if (r == 0)
-        snprintf(ret, MIRRORS_IDENTITY_BYTES, "%" PRIx64 "-%" PRIx64 "-%" PRIx64 "-%" PRIx64,
-                 created_ns(&root.attr), ino, created_ns(&file.attr), file.attr.version);
+        mirrors_format_identity(&root.attr, ino, &file.attr, ret);
     return r;
 }
 

@@ -18,6 +18,9 @@ int mirrors_identity(struct vsfs *fs, uint64_t ino, char ret[MIRRORS_IDENTITY_BY
 /* The same for an earlier version of the file `ino`, which the inode `content_ino` keeps. */
 int mirrors_version_identity(struct vsfs *fs, uint64_t ino, uint64_t content_ino,
                              char ret[MIRRORS_IDENTITY_BYTES]);
+/* The same from attributes that the caller has read. */
+void mirrors_format_identity(const struct ns_attr *root, uint64_t ino,
+                             const struct ns_attr *content, char ret[MIRRORS_IDENTITY_BYTES]);
 /* If there are records, set the array "mirrors" of `report`. Each gets the member "overdue", and
  * "has_newer_disk" if it takes turns with one. An encrypted library also sets "encrypted". */
 int mirrors_add(struct vsfs *fs, struct vs_json *report);
