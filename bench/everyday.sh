@@ -8,7 +8,10 @@
 #   TMPDIR   where to work; needs 12 GB (default /var/tmp)
 #   SCALES   default "1 10"; scale 1 is 500 photos of 200 KB in ten folders, and a video of 100 MiB
 #   ROUNDS   default 1
-#   PARTS    default "samba photos copies care edits idle"
+#   PARTS    default "samba photos copies care edits idle"; "bucket" also needs restic, and MinIO or micromamba
+#
+# The part "bucket" has 10,000 files of 2 KB per scale, 500 to a folder, and renames a tenth of them with their parent
+# folder. Both programs back up the same library to the same MinIO, and restic reads it without a snapshot.
 #
 # Needs mergerfs, rsync, samba, samba-vfs-modules, smbclient, fio, curl and python3. It runs in mount, network and PID
 # namespaces of its own, so the CPU time is that of all its processes, servers included, and nothing is left running.
@@ -23,12 +26,16 @@ fi
 if [ -z "${EVERYDAY_WORK:-}" ]; then
     EVERYDAY_WORK=$(mktemp -d "${TMPDIR:-/var/tmp}/everyday.XXXXXX")
     export EVERYDAY_WORK
+    if [[ ${PARTS:-} == *bucket* ]]; then
+        EVERYDAY_MINIO=$("$(dirname "$0")/../tests/support/minio_path.sh")
+        export EVERYDAY_MINIO
+    fi
     trap 'rm -rf --one-file-system "$EVERYDAY_WORK"' EXIT
     unshare --mount --net --pid --fork --kill-child --mount-proc bash "$0" "$(realpath "$1")" </dev/null
     exit
 fi
 VSTACKFS=$1/vstackfs WORK=$EVERYDAY_WORK
-SRC=$WORK/src RUN=$WORK/run OURS=$WORK/run/ours PEER=$WORK/run/peer WEB=127.0.0.1:8080
+SRC=$WORK/src RUN=$WORK/run OURS=$WORK/run/ours PEER=$WORK/run/peer WEB=127.0.0.1:8080 S3=127.0.0.1:9000
 IDLE_S=15
 export LC_ALL=C
 ip link set lo up
@@ -199,13 +206,61 @@ part_copies() {
         timed ours "export $kind / rsync" durably "$VSTACKFS" export --yes "$OURS/$kind" "$out/ours/export/$kind"
         timed peer "export $kind / rsync" durably rsync -a "$PEER/$kind" "$out/peer/export"
         diff -r "$SRC/$kind" "$out/ours/export/$kind"
-        for title in "mirror $kind / rsync" "mirror $kind, no change / rsync"; do
+        for title in "mirror $kind / rsync" "mirror $kind, no change / rsync"{,,,,}; do
             remount
             timed ours "$title" durably "$VSTACKFS" mirror --yes "$OURS/$kind" "$out/ours/mirror/$kind"
             timed peer "$title" durably rsync -a --delete "$PEER/$kind" "$out/peer/mirror"
         done
         rm -r "$out"/{ours,peer}/{export,mirror}/$kind
     done
+}
+
+# ---- a backup in a bucket ----
+
+make_small_files() {
+    python3 - "$1" $((10000 * SCALE)) <<'END'
+import os, sys
+for n in range(int(sys.argv[2])):
+    folder = f"{sys.argv[1]}/year{n // 500 % 10}/event{n // 5000}"
+    os.makedirs(folder, exist_ok=True)
+    with open(f"{folder}/file{n:06}", "wb") as file:
+        file.write(os.urandom(2000))
+END
+}
+
+in_minio() { env AWS_ACCESS_KEY_ID=benchkey AWS_SECRET_ACCESS_KEY=benchsecret NO_PROXY=127.0.0.1 "$@"; }
+restic_in_minio() {
+    in_minio restic --repo "s3:http://$S3/backup/restic" --password-file "$RUN/key" --cache-dir "$RUN/restic" "$@"
+}
+
+back_up() { # TITLE
+    timed ours "$1 / restic" in_minio "$VSTACKFS" mirror "$OURS/files" s3://backup/ours
+    timed peer "$1 / restic" restic_in_minio backup "$OURS/files"
+}
+
+part_bucket() {
+    local server year
+    make_small_files "$OURS/files"
+    (umask 077 && echo 'a passphrase' >"$RUN/key" &&
+        printf '[default]\naws_access_key_id = benchkey\naws_secret_access_key = benchsecret\n' >"$RUN/credentials")
+    MINIO_ROOT_USER=benchkey MINIO_ROOT_PASSWORD=benchsecret MINIO_BROWSER=off MINIO_UPDATE=off HOME=$RUN \
+        "$EVERYDAY_MINIO" server --address $S3 "$RUN/minio" >"$RUN/minio.log" 2>&1 &
+    server=$!
+    await curl -fs --noproxy '*' "http://$S3/minio/health/cluster"
+    restic_in_minio init >"$WORK/said" # It creates the bucket.
+    in_minio "$VSTACKFS" mirror --prepare "$OURS/files" s3://backup/ours --endpoint "http://$S3" \
+        --credentials "$RUN/credentials" --key-file "$RUN/key" >"$WORK/said" 2>&1
+    remount
+    back_up "bucket: first run"
+    for year in 1 2 3; do
+        remount
+        back_up "bucket: no change"
+        mv "$OURS/files/year$year" "$OURS/files/renamed$year"
+        remount
+        back_up "bucket: after a renamed folder"
+    done
+    kill $server
+    wait $server || :
 }
 
 # ---- scrub, fsck and rebuild ----
@@ -294,7 +349,7 @@ for title, row in rows.items():
         ours, peer = ([statistics.median(column) for column in zip(*sides[side])] for side in ("ours", "peer"))
         times = [seconds for seconds, _ in sides["ours"]]
         spread = f" ({min(times):.3g}-{max(times):.3g})" if len(times) > 1 else ""
-        cells += [f"{ours[0]:.3g}{spread}", f"{peer[0]:.3g}", f"{ours[0] / peer[0]:.2f}", f"{ours[1] / peer[1]:.1f}"]
+        cells += [f"{ours[0]:.3g}{spread}", f"{peer[0]:.3g}", f"{ours[0] / peer[0]:.2f}", f"{ours[1] / peer[1]:.2f}"]
     print(f"| {title} | {' | '.join(cells)} |")
 END
     cat "$WORK/notes"

@@ -14,6 +14,7 @@
 #include "fs/admin/copy/library.h"
 #include "fs/admin/copy/mirror_freeze.h"
 #include "fs/admin/copy/mirror_staged.h"
+#include "fs/admin/copy/names.h"
 #include "fs/admin/copy/portable.h"
 #include "fs/admin/copy/rules.h"
 #include "fs/admin/copy/volume.h"
@@ -57,6 +58,7 @@ struct copy_entry {
     const char *name;   /* the end of `path` */
     const char *staged; /* its name in MIRROR_STAGED_PATH, if the source has it there; or NULL */
     char *windows_path; /* its path in destinations with COPY_WINDOWS_NAMES, or NULL */
+    struct listing_record *described; /* without its name; NULL if the scan has not described it */
     UT_hash_handle hh, by_path;
     char path[]; /* relative to its root */
 };
@@ -75,10 +77,11 @@ enum copy_event {
 struct copy {
     /* Set by the caller. The callbacks run under `lock`. */
     bool is_import, deletes_source;
-    bool is_mirror;         /* see fs/admin/mirror/mirror.h */
-    bool is_restore;        /* an import of only what a mirror has made */
-    bool is_forced;         /* Go on when deleting frees no space. */
-    bool must_survive_disk; /* see copy_library_check_redundancy() */
+    bool is_mirror;                    /* see fs/admin/mirror/mirror.h */
+    bool is_restore;                   /* an import of only what a mirror has made */
+    bool is_forced;                    /* Go on when deleting frees no space. */
+    bool must_survive_disk;            /* see copy_library_check_redundancy() */
+    enum copy_description description; /* of what the scan finds */
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
     /* Whether the scan takes `name` in `dir`, which is open as `fd`. NULL: it takes all. */
     bool (*selects)(struct copy *c, struct copy_entry *dir, int fd, const char *name);
@@ -109,6 +112,8 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count);
 int copy_scan(struct copy *c);
 int copy_run(struct copy *c);
 void copy_close(struct copy *c);
+/* Drop the entries, so that another scan can follow. */
+void copy_forget_scan(struct copy *c);
 
 /* Return how many bytes the destinations can take, including what the deletions will free. */
 uint64_t copy_capacity(const struct copy *c);

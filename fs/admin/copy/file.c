@@ -29,13 +29,21 @@ const char *copy_fd_path(int fd, char ret[COPY_FD_PATH_BYTES])
     return ret;
 }
 
+/* `rest` is the path below this directory. O_PATH spares a mount two requests. */
+static int open_on_the_way(int parent, const char *name, const char *rest, bool syncs)
+{
+    const int access = *rest == '\0' || syncs ? O_RDONLY : O_PATH;
+
+    return openat(parent, name, access | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+}
+
 int copy_open_directory(int root, const char *path, bool syncs)
 {
-    const int flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
-    int fd = openat(root, ".", flags);
+    int fd = open_on_the_way(root, ".", path, syncs);
 
     while (fd >= 0) {
         const size_t len = strcspn(path, "/");
+        const char *rest = path + len + (path[len] == '/');
         char name[COPY_NAME_BYTES];
         int next = -1, error;
 
@@ -43,13 +51,13 @@ int copy_open_directory(int root, const char *path, bool syncs)
             if (len == 0)
                 return fd;
             snprintf(name, sizeof(name), "%.*s", (int)len, path);
-            next = openat(fd, name, flags);
+            next = open_on_the_way(fd, name, rest, syncs);
         }
         error = errno;
         close(fd);
         errno = error;
         fd = next;
-        path += len + (path[len] == '/');
+        path = rest;
     }
     return -errno;
 }

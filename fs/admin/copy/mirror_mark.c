@@ -4,6 +4,7 @@
 #include "common/base/hex.h"
 #include "common/base/sha.h"
 #include "fs/admin/copy/file.h"
+#include "fs/mount/report/listing_record.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -15,7 +16,7 @@
 
 #define MARK_XATTR     "user.vstackfs.mirror"   /* "ID SOURCE_IDENTITY RUNS" */
 #define SETTINGS_XATTR "user.vstackfs.settings" /* "KEEP OVERDUE SEEN GAP_START GAP_END" */
-#define ORIGIN_XATTR   "user.vstackfs.origin"   /* "ID IDENTITY" */
+#define ORIGIN_XATTR   LISTING_ORIGIN_XATTR     /* "ID IDENTITY" */
 #define WITNESS_XATTR  "user.vstackfs.witness"  /* see settings_fields() */
 #define CHECKSUM_XATTR "user.vstackfs.checksum" /* "SIZE DIGEST" */
 #define VALUE_BYTES    128
@@ -163,8 +164,12 @@ bool mirror_origin(const char *id, int fd, char ret[MIRRORS_IDENTITY_BYTES])
 {
     char text[VALUE_BYTES];
 
-    if (read_text(fd, ORIGIN_XATTR, text) < 0 || strlen(text) < MIRROR_ID_BYTES ||
-        strncmp(text, id, MIRROR_ID_BYTES - 1) != 0)
+    return read_text(fd, ORIGIN_XATTR, text) == 0 && mirror_origin_parse(id, text, ret);
+}
+
+bool mirror_origin_parse(const char *id, const char *text, char ret[MIRRORS_IDENTITY_BYTES])
+{
+    if (strlen(text) < MIRROR_ID_BYTES || strncmp(text, id, MIRROR_ID_BYTES - 1) != 0)
         return false;
     snprintf(ret, MIRRORS_IDENTITY_BYTES, "%.*s", MIRRORS_IDENTITY_BYTES - 1,
              text + MIRROR_ID_BYTES);

@@ -47,6 +47,8 @@ bool mirror_is_at(const char *id, const char *path);
 
 /* Whether the mirror `id` has made this file or directory; then `ret` is its source's identity. */
 bool mirror_origin(const char *id, int fd, char ret[MIRRORS_IDENTITY_BYTES]);
+/* The same from the value of its attribute. */
+bool mirror_origin_parse(const char *id, const char *text, char ret[MIRRORS_IDENTITY_BYTES]);
 int mirror_set_origin(const char *id, int fd, const char *identity);
 /* The identity of a link or special file is only its inode. */
 struct mirror_version mirror_version_parse(const char *identity);

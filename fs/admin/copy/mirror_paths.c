@@ -64,8 +64,9 @@ static void sort_and_merge(struct mirror_paths *p)
     p->count = count;
 }
 
-static bool has_flag(const struct mirror_paths *p, const char *path, char type, uint64_t inode,
-                     uint8_t flag)
+/* Return the first entry with this flag, or NULL. */
+static const struct mirror_path *find(const struct mirror_paths *p, const char *path, char type,
+                                      uint64_t inode, uint8_t flag)
 {
     const struct mirror_path key = { .path = path, .type = type, .inode = inode };
     size_t low = 0, high = p->count;
@@ -82,21 +83,28 @@ static bool has_flag(const struct mirror_paths *p, const char *path, char type, 
     for (; low < p->count; low++) {
         e = &p->entries[low];
         if (strcmp(e->path, path) != 0 || e->type != type || (inode != 0 && e->inode != inode))
-            return false;
+            return NULL;
         if ((e->flags & flag) != 0)
-            return true;
+            return e;
     }
-    return false;
+    return NULL;
 }
 
 bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type, uint64_t inode)
 {
-    return has_flag(p, path, type, inode, MIRROR_PATH_OWN);
+    return find(p, path, type, inode, MIRROR_PATH_OWN) != NULL;
 }
 
 bool mirror_paths_damaged(const struct mirror_paths *p, const char *path, char type, uint64_t inode)
 {
-    return has_flag(p, path, type, inode, MIRROR_PATH_DAMAGED);
+    return find(p, path, type, inode, MIRROR_PATH_DAMAGED) != NULL;
+}
+
+uint64_t mirror_paths_directory_inode(const struct mirror_paths *p, const char *path)
+{
+    const struct mirror_path *e = find(p, path, 'd', 0, MIRROR_PATH_WANTED);
+
+    return e != NULL ? e->inode : 0;
 }
 
 /* ---- the file ---- */

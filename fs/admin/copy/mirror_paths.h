@@ -50,5 +50,7 @@ bool mirror_paths_own(const struct mirror_paths *p, const char *path, char type,
 /* Whether the list has this name with MIRROR_PATH_DAMAGED. */
 bool mirror_paths_damaged(const struct mirror_paths *p, const char *path, char type,
                           uint64_t inode);
+/* Return the inode of the directory that the source had at this path in the last run, or 0. */
+uint64_t mirror_paths_directory_inode(const struct mirror_paths *p, const char *path);
 
 #endif

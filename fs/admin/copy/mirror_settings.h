@@ -6,10 +6,11 @@
 #define VS_FS_ADMIN_COPY_MIRROR_SETTINGS_H
 
 #include "fs/admin/copy/copy.h"
+#include "fs/mount/report/listing_record.h"
 
 #define SETTINGS_OF_INODE   "user.vstack.settings" /* fs/mount/report/settings.h */
 #define SETTINGS_OF_LIBRARY "user.vstack.library_settings"
-#define SETTINGS_OF_COPY    "user.vstackfs.own"
+#define SETTINGS_OF_COPY    LISTING_SETTINGS_XATTR
 #define SETTINGS_OF_MIRROR                                                                         \
     "user.vstackfs.library" /* It also has the "folder" that is mirrored.                          \
                              */

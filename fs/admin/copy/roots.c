@@ -357,7 +357,7 @@ static void roots_close(struct copy_root *roots, unsigned *count)
     *count = 0;
 }
 
-void copy_close(struct copy *c)
+void copy_forget_scan(struct copy *c)
 {
     HASH_CLEAR(hh, c->by_identity);
     HASH_CLEAR(by_path, c->by_path);
@@ -366,8 +366,16 @@ void copy_close(struct copy *c)
 
         c->first = e->next;
         free(e->windows_path);
+        free(e->described);
         free(e);
     }
+    c->last = NULL;
+    c->files = c->bytes = c->needed_bytes = 0;
+}
+
+void copy_close(struct copy *c)
+{
+    copy_forget_scan(c);
     roots_close(c->sources, &c->source_count);
     roots_close(c->destinations, &c->destination_count);
     mirror_freeze_close(&c->target.alarm);

@@ -233,6 +233,30 @@ static int scan_name(struct copy *c, struct copy_entry *dir, int fd, const char 
     return 0;
 }
 
+/* Returns the exit code. */
+static int keep_description(struct copy_entry *e, const struct listing_record *record)
+{
+    const size_t bytes = sizeof(*record) + strlen(record->texts) + 1;
+
+    e->described = malloc(bytes);
+    if (e->described == NULL)
+        return fail_memory();
+    memcpy(e->described, record, bytes);
+    return 0;
+}
+
+/* A mirror needs nothing else of a regular file. */
+static int scan_described(struct copy *c, struct copy_entry *dir, const struct listing_record *file)
+{
+    struct copy_entry *e = entry_add(c, dir->source, dir, listing_name(file));
+    struct stat st = copy_names_stat(file);
+
+    if (e == NULL)
+        return fail_memory();
+    st.st_dev = dir->identity[0];
+    return keep_description(e, file) || entry_describe(c, e, &st);
+}
+
 /* ---- the staged files of a mirror ---- */
 
 static int scan_staged(struct copy *c, struct copy_entry *dir, const char *name,
@@ -298,34 +322,44 @@ static int scan_other_staged(struct copy *c, struct copy_entry *top)
 
 /* ---- directories ---- */
 
-static int compare_names(const struct dirent **a, const struct dirent **b)
+static int scan_listed(struct copy *c, struct copy_entry *dir, int fd,
+                       const struct listing_record *listed)
 {
-    return strcmp((*a)->d_name, (*b)->d_name);
+    const char *name = listing_name(listed);
+    const bool is_selected = c->selects == NULL || c->selects(c, dir, fd, name);
+    const bool is_described = listed->mode != 0 && !c->sources[dir->source].is_mirror;
+    const bool is_short = strlen(dir->path) + 1 + strlen(name) <= PATH_BYTES_MAX;
+    bool is_same_directory;
+
+    if (!is_selected || is_ignored(c, dir, fd, name))
+        return 0;
+    if (is_described && S_ISREG(listed->mode) && is_short)
+        return scan_described(c, dir, listed);
+    if (scan_displacing(c, dir, name) != 0 || scan_name(c, dir, fd, name) != 0)
+        return 1;
+    /* It may have been replaced since the listing, or be a mount point. */
+    is_same_directory = S_ISDIR(c->last->mode) && c->last->identity[1] == listed->ino;
+    return is_described && is_same_directory ? keep_description(c->last, listed) : 0;
 }
 
 static int scan_directory(struct copy *c, struct copy_entry *dir)
 {
     VS_AUTO_FD int fd = copy_open_directory(c->sources[dir->source].fd, dir->path, false);
-    VS_AUTO_FREE struct dirent **names = NULL;
     const bool may_be_snapshot = dir->parent != NULL && copy_volume_is_possible(dir->identity[1]);
-    int count, code = 0;
+    struct copy_names names = { 0 };
+    int r, code = 0;
 
     /* This is decided late, so that the scan has met the originals of the same depth. */
     if (fd >= 0 && may_be_snapshot && copy_volume_is_snapshot(&c->volumes, fd, dir->name)) {
         entry_fail(c, dir, COPY_SKIPPED, "a btrfs snapshot; to copy it, name it as a source");
         return 0;
     }
-    count = fd >= 0 ? scandirat(fd, ".", &names, NULL, compare_names) : -1;
-    if (count < 0)
-        entry_fail(c, dir, COPY_LEFT, strerror(fd < 0 ? -fd : errno));
-    for (int i = 0; i < count; i++) {
-        const char *name = names[i]->d_name;
-        const bool is_selected = c->selects == NULL || c->selects(c, dir, fd, name);
-
-        if (code == 0 && is_selected && !is_ignored(c, dir, fd, name))
-            code = scan_displacing(c, dir, name) || scan_name(c, dir, fd, name);
-        free(names[i]);
-    }
+    r = fd < 0 ? fd : copy_names_read(&c->library, fd, c->description, &names);
+    if (r < 0)
+        entry_fail(c, dir, COPY_LEFT, strerror(-r));
+    for (size_t i = 0; r == 0 && code == 0 && i < names.count; i++)
+        code = scan_listed(c, dir, fd, names.sorted[i]);
+    copy_names_close(&names);
     return code;
 }
 

@@ -40,8 +40,13 @@ static void fail_run(struct mirror *m, const char *what, int error)
 /* Open the directory of the destination that has, or gets, the name `e`. */
 static int open_parent(const struct mirror *m, const struct copy_entry *e)
 {
-    const int fd = copy_open_directory(m->root, e->parent->path, false);
+    const char *path = e->parent->path;
+    const int fd = copy_open_directory(m->root, path, false);
+    const struct copy_entry *dir;
 
+    HASH_FIND(by_path, m->target.by_path, path, strlen(path), dir);
+    if (dir != NULL)
+        m->names[dir->number].is_touched = true;
     if (fd >= 0)
         mirror_make_writable(fd);
     return fd;
@@ -65,7 +70,7 @@ static int open_copy_of_directory(const struct mirror *m, const struct copy_entr
 
 /* Give a directory of the destination the attributes of its source. Each gets a final call, which
  * reports the result. */
-static void update_directory(struct mirror *m, const struct copy_entry *e, bool is_final)
+static void copy_directory_attributes(struct mirror *m, const struct copy_entry *e, bool is_final)
 {
     VS_AUTO_FD int from = copy_open_directory(m->source.sources->fd, e->path, false);
     VS_AUTO_FD int to = open_copy_of_directory(m, e);
@@ -88,6 +93,15 @@ static void update_directory(struct mirror *m, const struct copy_entry *e, bool 
         mirror_report(m, r < 0 ? MIRROR_FAILED : MIRROR_INEXACT, &m->source, e, why);
     if (m->copied + m->renamed + m->removed > 0 && fsync(to) < 0)
         fail(m, &m->source, e, "cannot make its copy durable", -errno);
+}
+
+static void update_directory(struct mirror *m, const struct copy_entry *e, bool is_final)
+{
+    const struct mirror_name *twin = mirror_twin(m, e);
+
+    if (twin == NULL || twin->is_touched || !twin->has_origin ||
+        !mirror_has_same_attributes(e, twin))
+        copy_directory_attributes(m, e, is_final);
 }
 
 /* A directory that exists is taken over, because a run may have been killed before marking it. */
@@ -216,7 +230,7 @@ static int remove_name(struct mirror *m, struct mirror_name *n)
 /* Whether the source has something else at this path, which is ready to be placed. */
 static bool is_in_the_way(const struct mirror *m, const struct mirror_name *n)
 {
-    const struct copy_entry *e = mirror_source_entry(m, n->entry->path);
+    const struct copy_entry *e = n->source;
 
     if (n->is_gone || e == NULL || e->state != COPY_WAITING)
         return false;
@@ -339,13 +353,23 @@ static void keep_copies_of_failed(struct mirror *m)
     }
 }
 
-int mirror_run(struct mirror *m)
+/* Returns the exit code. */
+static int claim_names(struct mirror *m)
 {
     if (!mirror_claim_names(m))
         return cli_fail("too many files for one run; mirror one directory at a time");
+    return 0;
+}
+
+int mirror_run(struct mirror *m)
+{
+    if (claim_names(m) != 0)
+        return 1;
+    save_settings(m);
+    if (mirror_move_directories(m) && (mirror_scan_target_again(m) != 0 || claim_names(m) != 0))
+        return 1;
     mirror_settle_left_out(m);
     save_paths(m, false);
-    save_settings(m);
     add_all(m);
     if (!m->is_dry_run && !*m->source.is_stopped && !m->has_lost_snapshot)
         (void)mirror_record_share(m);

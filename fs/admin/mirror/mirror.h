@@ -4,10 +4,11 @@
  * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
  * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:
  * new content goes to a free path, or waits in a staging directory. Only then, and only without an
- * hold, does it rename, replace and delete. Failure: a file that fails keeps its earlier copies.
+ * hold, does it rename, replace and delete; only whole directories are renamed first.
+ * Failure: a file that fails keeps its earlier copies.
  * The next run continues, and finds the staged files by their identity.
  *
- * Threads: the caller's. */
+ * Threads: the caller's, and one that scans the destination during mirror_open(). */
 #ifndef VS_FS_ADMIN_MIRROR_MIRROR_H
 #define VS_FS_ADMIN_MIRROR_MIRROR_H
 
@@ -37,6 +38,7 @@ enum mirror_event {
 /* A file of the source, with all its names. */
 struct mirror_file {
     char identity[MIRRORS_IDENTITY_BYTES];
+    struct mirror_name *twin;       /* see mirror_twin(); each name has its own */
     bool has_copy, waits;           /* `waits`: one of its paths is still taken */
     const struct copy_entry *found; /* its copy in the scan of the destination, or NULL */
     const struct copy_entry *at;    /* a path that the copy has now; NULL: it is staged */
@@ -45,12 +47,14 @@ struct mirror_file {
 /* A name that the destination had at the start. */
 struct mirror_name {
     const struct copy_entry *entry;
+    const struct copy_entry *source; /* what the source has at this path, or NULL */
     char identity[MIRRORS_IDENTITY_BYTES];
     uint64_t inode; /* in the source */
     enum mirror_claim claim;
     bool has_origin, is_damaged;
     bool is_settled; /* It stays, or is gone. Other own names are obsolete. */
     bool is_gone;
+    bool is_touched;           /* of a directory: the run may have changed it, or its names */
     struct mirror_file *owner; /* on the first link */
     struct mirror_name *same_inode;
     UT_hash_handle hh;
@@ -125,6 +129,8 @@ const char *mirror_destination(const struct mirror *m);
 int mirror_fail_absent(const char *path);
 /* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
+/* Read the destination and its list of paths again, and drop the claims. Returns the exit code. */
+int mirror_scan_target_again(struct mirror *m);
 
 /* ---- mirror.c ---- */
 
@@ -140,6 +146,11 @@ bool mirror_claim_names(struct mirror *m);
 int mirror_save_paths(const struct mirror *m, bool is_final);
 /* Return what the source has at this path, or NULL. */
 struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path);
+
+/* ---- mirror_move.c ---- */
+
+/* Rename the copies of renamed directories. Returns whether the destination may have changed. */
+bool mirror_move_directories(struct mirror *m);
 
 /* ---- mirror_preview.c ---- */
 
@@ -158,10 +169,12 @@ int mirror_snapshot_error(struct mirror *m, int error);
 
 void mirror_report(struct mirror *m, enum mirror_event event, const struct copy *side,
                    const struct copy_entry *e, const char *text);
-/* Return the name of the destination with the path of `e`, or NULL. */
+/* Return the name of the destination with the path of the source's `e`, or NULL. */
 struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
 /* Returns 1 if the copy is inexact (MIRROR_INEXACT). */
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
+/* Whether the scans have shown that mirror_attributes() would change nothing of `n`. */
+bool mirror_has_same_attributes(const struct copy_entry *e, const struct mirror_name *n);
 /* Keep the earlier copies of a file of the source, and whatever has its paths. */
 void mirror_keep_copies(struct mirror *m, const struct copy_entry *file);
 /* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */

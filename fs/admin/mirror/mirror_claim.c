@@ -64,21 +64,34 @@ struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path)
 
 /* ---- reading ---- */
 
-/* False: out of memory. */
-static bool index_name(struct mirror *m, const struct copy_entry *e)
+static void read_origin(const struct mirror *m, struct mirror_name *n)
 {
-    struct mirror_name *n = &m->names[e->number], *first;
+    const struct copy_entry *e = n->entry;
     VS_AUTO_FD int dir = copy_open_directory(m->root, e->parent->path, false);
     struct stat st;
     VS_AUTO_FD int fd = dir < 0 ? dir : copy_open(dir, e->name, &st);
 
-    n->entry = e;
     if (fd < 0 || e->state == COPY_FAILED)
-        return true;
+        return;
     if (S_ISREG(e->mode) || S_ISDIR(e->mode))
         n->has_origin = mirror_origin(m->mark.id, fd, n->identity);
     else
         n->has_origin = m->names[e->parent->number].has_origin;
+}
+
+/* False: out of memory. */
+static bool index_name(struct mirror *m, const struct copy_entry *e)
+{
+    struct mirror_name *n = &m->names[e->number], *first;
+
+    n->entry = e;
+    n->source = mirror_source_entry(m, e->path);
+    for (const struct copy_entry *same = n->source; same != NULL; same = same->earlier)
+        m->files[same->number].twin = n;
+    if (e->described != NULL && e->state != COPY_FAILED)
+        n->has_origin = mirror_origin_parse(m->mark.id, e->described->texts, n->identity);
+    else
+        read_origin(m, n);
     n->is_damaged = strcmp(n->identity, MIRROR_ORIGIN_DAMAGED) == 0;
     n->inode = mirror_version_parse(n->identity).inode;
     if (n->inode == 0)
@@ -97,7 +110,7 @@ static bool has_source_moved(const struct mirror *m, const struct inodes *source
 
     HASH_FIND(hh, m->by_inode, &inode, sizeof(inode), n);
     for (; n != NULL; n = n->same_inode)
-        if (mirror_source_entry(m, n->entry->path) != NULL)
+        if (n->source != NULL)
             return false;
     return inode != 0 && inodes_have(source, inode);
 }
@@ -110,8 +123,8 @@ static void claim_name(struct mirror *m, const struct inodes *source, struct mir
         .has_origin = n->has_origin,
         .has_list = m->paths.exists,
         .is_listed = mirror_paths_own(&m->paths, e->path, mirror_path_type(e->mode), n->inode),
-        .has_source_path = mirror_source_entry(m, e->path) != NULL,
-        .has_source_moved = has_source_moved(m, source, n->inode),
+        .has_source_path = n->source != NULL,
+        .has_source_moved = !m->paths.exists && has_source_moved(m, source, n->inode),
     };
 
     n->claim = mirror_claim_decide(&evidence);
@@ -128,6 +141,7 @@ bool mirror_claim_names(struct mirror *m)
     m->names[0] = (struct mirror_name){
         .entry = m->target.first, .has_origin = true, .claim = MIRROR_CLAIM_OWN, .is_settled = true
     };
+    m->files[0].twin = &m->names[0];
     for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next)
         if (!index_name(m, e))
             return false;
@@ -141,7 +155,22 @@ bool mirror_claim_names(struct mirror *m)
 
 /* ---- recording ---- */
 
-static int add_existing_names(const struct mirror *m, struct mirror_paths *list)
+/* Whether add_source_names() claims the own name `n` too. Without a second entry for it, a run that
+ * changes nothing need not write the list. */
+static bool is_listed_with_source(const struct mirror_name *n, bool is_final)
+{
+    const struct copy_entry *e = n->entry, *source = n->source;
+
+    if (source == NULL)
+        return false;
+    if (source->state == COPY_DONE)
+        return true;
+    if (is_final || mirror_path_type(source->mode) != mirror_path_type(e->mode))
+        return false;
+    return n->inode == 0 || n->inode == snapshot_ino(source->identity[1]);
+}
+
+static int add_existing_names(const struct mirror *m, bool is_final, struct mirror_paths *list)
 {
     int r = 0;
 
@@ -149,10 +178,8 @@ static int add_existing_names(const struct mirror *m, struct mirror_paths *list)
         const struct mirror_name *n = &m->names[e->number];
         const struct mirror_path entry = { e->path, n->inode, mirror_path_type(e->mode),
                                            MIRROR_PATH_OWN };
-        const struct copy_entry *source = mirror_source_entry(m, e->path);
-        const bool is_listed_with_source = source != NULL && source->state == COPY_DONE;
 
-        if (n->claim == MIRROR_CLAIM_OWN && !n->is_gone && !is_listed_with_source)
+        if (n->claim == MIRROR_CLAIM_OWN && !n->is_gone && !is_listed_with_source(n, is_final))
             r = mirror_paths_add(list, entry);
     }
     return r;
@@ -219,7 +246,7 @@ static int add_earlier_names(const struct mirror *m, struct mirror_paths *list)
 int mirror_save_paths(const struct mirror *m, bool is_final)
 {
     struct mirror_paths list = { 0 };
-    int r = add_existing_names(m, &list);
+    int r = add_existing_names(m, is_final, &list);
 
     if (r == 0)
         r = add_source_names(m, is_final, &list);

@@ -37,10 +37,7 @@ void mirror_report(struct mirror *m, enum mirror_event event, const struct copy 
 
 struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e)
 {
-    struct copy_entry *twin;
-
-    HASH_FIND(by_path, m->target.by_path, e->path, strlen(e->path), twin);
-    return twin != NULL ? &m->names[twin->number] : NULL;
+    return m->files[e->number].twin;
 }
 
 int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES])
@@ -58,6 +55,21 @@ int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_B
     r = copy_xattrs_prune(from, to);
     return r < 0 ? vs_explain(r, why, "cannot update its attributes: %s", strerror(-r))
                  : copy_attributes_that_fit(from, st, to, why);
+}
+
+bool mirror_has_same_attributes(const struct copy_entry *e, const struct mirror_name *n)
+{
+    const struct listing_record *source = e->described, *copy = n->entry->described;
+    struct stat source_st, copy_st;
+
+    if (source == NULL || copy == NULL)
+        return false;
+    if (source->mode != copy->mode || source->uid != copy->uid || source->gid != copy->gid)
+        return false;
+    source_st = copy_names_stat(source);
+    copy_st = copy_names_stat(copy);
+    return mirror_looks_equal(&source_st, &copy_st) &&
+           memcmp(source->xattrs, copy->xattrs, sizeof(source->xattrs)) == 0;
 }
 
 /* ---- comparing ---- */
@@ -203,20 +215,18 @@ static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_na
     return 1;
 }
 
-static int try_name(struct fetch *f, struct mirror_name *n)
+static bool is_available(const struct mirror *m, const struct mirror_name *n)
 {
     const struct copy_entry *found = n->entry->first_link;
-    struct mirror_name *first = &f->m->names[found->number];
-    VS_AUTO_FD int dir = -1;
-    int r;
 
-    if (first->owner != NULL || S_ISDIR(found->mode))
-        return 0;
-    dir = copy_open_directory(f->m->root, n->entry->parent->path, false);
-    r = try_copy(f, dir, n->entry->name, n);
-    if (r <= 0)
-        return r;
-    first->owner = f->file;
+    return m->names[found->number].owner == NULL && !S_ISDIR(found->mode);
+}
+
+static void take_copy(struct fetch *f, const struct mirror_name *n)
+{
+    const struct copy_entry *found = n->entry->first_link;
+
+    f->m->names[found->number].owner = f->file;
     f->file->found = found;
     f->file->at = n->entry;
     for (struct copy_entry *e = f->entry; e != NULL; e = e->next_link) {
@@ -227,7 +237,32 @@ static int try_name(struct fetch *f, struct mirror_name *n)
             e->state = COPY_DONE;
         }
     }
-    return 1;
+}
+
+static int try_name(struct fetch *f, struct mirror_name *n)
+{
+    VS_AUTO_FD int dir = -1;
+    int r;
+
+    if (!is_available(f->m, n))
+        return 0;
+    dir = copy_open_directory(f->m->root, n->entry->parent->path, false);
+    r = try_copy(f, dir, n->entry->name, n);
+    if (r > 0)
+        take_copy(f, n);
+    return r;
+}
+
+/* Whether the two scans have already shown all that try_copy() would check, so that it would accept
+ * this copy unread, and change nothing. */
+static bool is_known_to_be_current(const struct fetch *f, const struct mirror_name *n)
+{
+    if (n->claim != MIRROR_CLAIM_OWN || !is_available(f->m, n))
+        return false;
+    if (f->m->verifies || mirror_share_has(f->m->share, snapshot_ino(f->entry->identity[1])))
+        return false;
+    return mirror_has_same_attributes(f->entry, n) &&
+           strcmp(n->identity, f->entry->described->texts) == 0;
 }
 
 static struct mirror_name *earlier_copies(const struct mirror *m, const struct copy_entry *file)
@@ -323,16 +358,31 @@ static int open_source(struct fetch *f)
     return r < 0 ? fail(f, mirror_snapshot_error(f->m, r), "cannot identify it") : 0;
 }
 
-static int fetch(struct fetch *f)
+static bool has_foreign_twin(const struct fetch *f)
 {
-    int r = open_source(f);
-
-    for (const struct copy_entry *e = f->entry; r == 0 && e != NULL; e = e->next_link) {
+    for (const struct copy_entry *e = f->entry; e != NULL; e = e->next_link) {
         const struct mirror_name *twin = mirror_twin(f->m, e);
 
         if (twin != NULL && twin->claim == MIRROR_CLAIM_FOREIGN)
-            r = vs_explain(-EEXIST, f->why, "a foreign file has its path in the destination");
+            return true;
     }
+    return false;
+}
+
+static int fetch(struct fetch *f)
+{
+    const struct mirror_name *twin = mirror_twin(f->m, f->entry);
+    const bool is_blocked = has_foreign_twin(f);
+    int r;
+
+    if (twin != NULL && !is_blocked && is_known_to_be_current(f, twin)) {
+        memcpy(f->file->identity, twin->identity, sizeof(f->file->identity));
+        take_copy(f, twin);
+        return 1;
+    }
+    r = open_source(f);
+    if (r == 0 && is_blocked)
+        r = vs_explain(-EEXIST, f->why, "a foreign file has its path in the destination");
     r = r < 0 ? r : find_copy(f);
     if (r != 0)
         return r;

@@ -130,7 +130,7 @@ bool mirror_selects(struct copy *source, struct copy_entry *dir, int fd, const c
 
 /* ---- copies that are left out now ---- */
 
-static bool is_left_out(const struct mirror *m, const struct copy_entry *copy)
+bool mirror_is_left_out(const struct mirror *m, const struct copy_entry *copy)
 {
     if (relation_of(m->sources, copy->path) == OUTSIDE)
         return true;
@@ -156,7 +156,8 @@ void mirror_settle_left_out(struct mirror *m)
     char size[CLI_SIZE_BYTES];
 
     for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next)
-        if (!S_ISDIR(e->mode) && mirror_is_obsolete(&m->names[e->number]) && is_left_out(m, e)) {
+        if (!S_ISDIR(e->mode) && mirror_is_obsolete(&m->names[e->number]) &&
+            mirror_is_left_out(m, e)) {
             files++;
             bytes += e->size;
         }
@@ -170,7 +171,7 @@ void mirror_settle_left_out(struct mirror *m)
     (void)cli_fail(
         "warning: these copies stay, but are not updated; to let them expire, add --yes");
     for (const struct copy_entry *e = m->target.first->next; e != NULL; e = e->next)
-        if (mirror_is_obsolete(&m->names[e->number]) && is_left_out(m, e))
+        if (mirror_is_obsolete(&m->names[e->number]) && mirror_is_left_out(m, e))
             m->names[e->number].is_settled = true;
 }
 

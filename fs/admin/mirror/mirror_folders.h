@@ -29,6 +29,8 @@ void mirror_sources_close(struct mirror_sources *s);
 
 /* The `selects` of a mirror's source. */
 bool mirror_selects(struct copy *source, struct copy_entry *dir, int fd, const char *name);
+/* Whether this name of the destination belongs to a folder that the run leaves out. */
+bool mirror_is_left_out(const struct mirror *m, const struct copy_entry *copy);
 /* Keep the copies of what is now left out, unless the user agrees to their expiry. */
 void mirror_settle_left_out(struct mirror *m);
 

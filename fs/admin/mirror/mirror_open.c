@@ -6,6 +6,7 @@
 #include "common/base/hex.h"
 #include "common/base/list.h"
 #include "common/base/rand.h"
+#include "common/os/thread.h"
 #include "fs/admin/copy/probe.h"
 #include "fs/admin/mirror/mirror.h"
 #include "fs/admin/mirror/mirror_encrypted.h"
@@ -272,7 +273,7 @@ static int pair(struct mirror *m, const char *identity)
         return 1;
     if (!m->is_dry_run && begin_run(m, record, identity, is_first) != 0)
         return 1;
-    return is_first ? 0 : copy_scan(&m->target);
+    return 0;
 }
 
 /* ---- the two sides ---- */
@@ -323,6 +324,36 @@ static int open_target(struct mirror *m, const char *identity)
     return 0;
 }
 
+struct target_scan {
+    struct copy *target;
+    int code;
+};
+
+static void *scan_target(void *arg)
+{
+    struct target_scan *scan = arg;
+
+    if (scan->target->first == NULL) /* A new mirror has been scanned. */
+        scan->code = copy_scan(scan->target);
+    return NULL;
+}
+
+/* The two sides are on different disks, so they are scanned at the same time. */
+static int scan_both(struct mirror *m, const char *identity)
+{
+    struct target_scan scan = { .target = &m->target };
+    pthread_t thread;
+    int code;
+
+    m->target.description = COPY_WITH_ORIGINS;
+    if (vs_thread_start(&thread, scan_target, &scan) < 0)
+        return cli_fail("cannot start a thread");
+    mirror_check_hold(m);
+    code = mirror_open_snapshot(m, identity) || copy_scan(&m->source);
+    pthread_join(thread, NULL);
+    return code || scan.code;
+}
+
 int mirror_open(struct mirror *m, const char *destination)
 {
     const char *source = m->sources->top;
@@ -331,6 +362,7 @@ int mirror_open(struct mirror *m, const char *destination)
 
     m->named.fd = m->state = m->stage = -1;
     m->source.is_mirror = true;
+    m->source.description = COPY_WITH_IDENTITIES;
     m->source.report = on_source_event;
     m->source.selects = mirror_selects;
     m->target = (struct copy){ .is_mirror = true,
@@ -346,17 +378,34 @@ int mirror_open(struct mirror *m, const char *destination)
         return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
     if (open_target(m, identity) != 0 || pair(m, identity) != 0)
         return 1;
-    mirror_check_hold(m);
-    return mirror_open_snapshot(m, identity) || copy_scan(&m->source);
+    return scan_both(m, identity);
 }
 
-void mirror_close(struct mirror *m)
+static void forget_claims(struct mirror *m)
 {
     HASH_CLEAR(hh, m->by_inode);
     free(vs_take(&m->files));
     free(vs_take(&m->names));
-    vs_json_free(vs_take(&m->record));
     mirror_paths_close(&m->paths);
+}
+
+int mirror_scan_target_again(struct mirror *m)
+{
+    int r;
+
+    forget_claims(m);
+    copy_forget_scan(&m->target);
+    r = mirror_paths_load(m->state, &m->paths);
+    if (r < 0)
+        return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s", m->target.sources->path,
+                        strerror(-r));
+    return copy_scan(&m->target);
+}
+
+void mirror_close(struct mirror *m)
+{
+    forget_claims(m);
+    vs_json_free(vs_take(&m->record));
     mirror_freeze_close(&m->freeze);
     free(vs_take(&m->named.path));
     vs_cleanup_fd(&m->named.fd);

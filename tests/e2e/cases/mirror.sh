@@ -182,6 +182,7 @@ rm "$MNT/0first" "$MNT/other"
 run 0 .complete true
 
 vs trash config days=0 --mount "$MNT" >/dev/null
+chmod g+w "$MNT/new" # The run would not open a file that equals its copy.
 run_during change_files
 vs trash config days=7 --mount "$MNT" >/dev/null
 equal "busy files" "$(jq -c '[.complete, (.busy[].path | sub(".*/"; ""))]' "$WORK/report")" '[true,"0first","new"]'
