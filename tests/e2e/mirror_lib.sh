@@ -43,3 +43,14 @@ block_runs() {
 unblock_runs() {
     rm "$1/.vstackfs-mirror/inbox"
 }
+
+# has_nothing_plain PREFIX TEXT...: no name or content of an object in the bucket of s3_lib.sh has one of the texts.
+has_nothing_plain() {
+    local get=(curl -fsS --aws-sigv4 aws:amz:us-east-1:s3 -u testkey:testsecret -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD') keys
+    "${get[@]}" "$ENDPOINT/films?list-type=2&prefix=$1" >"$WORK/objects"
+    finds '<IsTruncated>false' "$WORK/objects"
+    mapfile -t keys < <(grep -o '<Key>[^<]*' "$WORK/objects" | cut -c 6-)
+    at_least "objects" ${#keys[@]} 3
+    "${get[@]}" "${keys[@]/#/$ENDPOINT/films/}" >>"$WORK/objects"
+    refute grep -a -o -F -f <(printf '%s\n' "${@:2}") "$WORK/objects"
+}

@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -353,6 +354,16 @@ static void keep_copies_of_failed(struct mirror *m)
     }
 }
 
+/* The space that the hold has kept is freed at once, since the library is about to be unmounted. */
+static void end_hold_of_backup(struct mirror *m)
+{
+    const bool had_hold = vs_json_get(m->target.library.status, "brake") != NULL;
+
+    VS_ASSERT(is_complete(m) && !m->is_dry_run);
+    if (m->encrypted != NULL && had_hold && mirror_encrypted_end_hold(m->encrypted))
+        mirror_expire(m);
+}
+
 /* Returns the exit code. */
 static int claim_names(struct mirror *m)
 {
@@ -400,5 +411,6 @@ int mirror_run(struct mirror *m)
     if (!is_complete(m) || mirror_complete(m) != 0)
         return 1;
     mirror_survey(m->source.library.mount);
+    end_hold_of_backup(m);
     return 0;
 }

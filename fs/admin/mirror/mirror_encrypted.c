@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define POLL_US       20000
+#define POLL_US       5000
 #define LOG_BYTES_MAX (1u << 20)
 #define WORDS_MAX     20
 #define TRASH_DAYS    "days=30"
@@ -280,14 +280,34 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
     return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
 }
 
+/* Metadata that was rebuilt may lack files, whose fragments then look like orphans. Three things
+ * show that it lacks none that matters: the run has found or made a copy of every file of the
+ * source, the library can read all that it has, and `gc --yes` refuses while the node has a file
+ * that the metadata does not know. An encrypted library keeps no file in its metadata alone. */
+bool mirror_encrypted_end_hold(const struct mirror_encrypted *e)
+{
+    const char *const words[] = { "gc", "--yes", "--mount", MIRROR_ENCRYPTED_MOUNT, NULL };
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    const bool has_counted_chunks = vs_json_get(status, "chunks") != NULL;
+
+    if (vs_json_get(status, "brake") == NULL || vs_json_get(status, "encrypted") == NULL)
+        return false;
+    if (!cli_state_is(status, "ok") || !has_counted_chunks)
+        return false;
+    clear_log(e);
+    if (run_command(e, words))
+        return true;
+    (void)fail_with_log(e, "its library keeps its deletion hold");
+    return false;
+}
+
 void mirror_encrypted_report(const struct mirror_encrypted *e)
 {
     CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
     const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
     char key[CLI_QUOTED_BYTES], data[CLI_QUOTED_BYTES];
 
-    /* A deletion hold, as after a restore, is only a notice. Here nobody would see that it takes
-     * space. */
+    /* A deletion hold that stays is only a notice. Here nobody would see that it takes space. */
     if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
         return;
     (void)cli_fail("warning: the library in %s reports: %s. For its status, mount it on an empty "

@@ -46,7 +46,7 @@ END
 finds 'the first upload of 4.2 MiB takes about' <"$WORK/sheet"
 key=$(sed -n 's/^  key  *//p' "$WORK/sheet")
 equal "the mirror" "$(MNT=$home vs_status '.mirrors[] | "\(.destination) \(.folders)"')" "$bucket [\"Family\"]"
-[ -n "${S3_ENDPOINT:-}" ] || refute grep -ra -e private -e honeymoon -e Confidential "$CASE_DIR/s3"
+has_nothing_plain "$PREFIX" private honeymoon Confidential Family
 
 echo "== later runs need no options"
 mv "$home/Family/Confidential" "$home/Family/Renamed"
@@ -115,17 +115,27 @@ echo "== a library that has lost this state adopts its backup"
 rm -r "$home.data/mirrors"
 mirror 0 '[.copied, .removed]' '[0,0]' --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
 
-echo "== a run reports the hold of its library, which can be mounted by hand"
-finds "the library in $bucket-2 reports: " <"$WORK/warnings"
+echo "== that complete run has ended the deletion hold; the library can be mounted by hand"
+equal "warnings" "$(cat "$WORK/warnings")" ''
 offsite=$CASE_DIR/offsite data=$(echo "$home".data/mirrors/*/data)
 mkdir "$offsite"
 MNT=$offsite DATA=$data vs_mount --key-file "$WORK/other.key"
-equal "days of its trash" "$(MNT=$offsite vs_status .trash.days)" 30
-MNT=$offsite cured_by deletion_hold vs gc --yes --mount "$offsite"
+equal "days of its trash, and its hold" "$(MNT=$offsite vs_status '[.trash.days, .brake] | tojson')" '[30,null]'
+equal "orphaned fragments" "$(vs gc --json --mount "$offsite" | jq '.nodes[0].would_go')" 0
 MNT=$offsite DATA=$data vs_umount
-MNT=$home DATA=$home.data vs_remount
-mirror 0 .complete true "$home" "$bucket-2"
-equal "warnings" "$(cat "$WORK/warnings")" ''
+
+echo "== the hold stays after a run that is not complete, or if the bucket has a file that the metadata lacks"
+rm -r "$home.data/mirrors"
+mirror 0 .complete false --dry-run --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
+finds "the library in $bucket-2 reports: " <"$WORK/warnings"
+MNT=$offsite DATA=$data vs_mount --key-file "$WORK/other.key"
+MNT=$offsite cured_by deletion_hold vs gc --yes --mount "$offsite"
+vs backup "$WORK/old-metadata" --mount "$offsite"
+make_bytes "$offsite/unknown" "$MIB"
+MNT=$offsite DATA=$data vs_umount
+vs restore --set-aside "$WORK/old-metadata" --data "$data"
+"$VSTACKFS" mirror "$home" "$bucket-2" 2>&1 | tee "$WORK/warnings" || :
+finds 'keeps its deletion hold' <"$WORK/warnings"
 MNT=$home DATA=$home.data vs_umount
 
 [ -z "${S3_ENDPOINT:-}" ] || exit 0 # A real server refuses requests from another time.
