@@ -12,6 +12,7 @@
 #include <string.h>
 
 #define UPLOAD_BYTES_PER_S  5000000 /* for an estimate: 40 Mbit/s */
+#define UPLOAD_FILES_PER_S  10      /* Each waits for several requests in turn. */
 #define ONLY_ENCRYPTED_TEXT "--key-file and --prepare need an encrypted mirror; see --encrypt"
 #define PASSES_MAX          100
 #define TIME_S_MAX          (INT64_C(36500) * 86400)
@@ -180,13 +181,16 @@ static void announce_first_upload(const struct mirror *m)
 {
     const uint64_t bytes_per_s = m->bytes_per_s > 0 ? m->bytes_per_s : UPLOAD_BYTES_PER_S;
     const uint64_t left = m->source.bytes > m->target.bytes ? m->source.bytes - m->target.bytes : 0;
+    const uint64_t files =
+        m->source.files > m->target.files ? m->source.files - m->target.files : 0;
+    const uint64_t seconds = left / bytes_per_s + files / UPLOAD_FILES_PER_S + 1;
     char size[CLI_SIZE_BYTES], span[TIME_SPAN_BYTES];
 
     if (m->is_dry_run || left == 0 || cli_number(m->record, "completed_s") > 0)
         return;
     (void)cli_fail("the first upload of %s takes about %s at %.3g Mbit/s; after an interruption, "
                    "the next run continues it",
-                   cli_size(left, size), time_span_text(left / bytes_per_s + 1, span),
+                   cli_size(left, size), time_span_text(seconds, span),
                    (double)bytes_per_s * 8 / 1e6);
 }
 
