@@ -49,7 +49,7 @@ each_step() {
         [meta_chaos]="FAULTS=100 KILLS=25 FREEZES=25 GAP_MS=1000")
 
     "$1" slow make test-slow
-    for name in debian13 debian12 dist arm64 package systemd docker setup13 setup12 linux6.12 smart; do
+    for name in debian13 debian12 dist arm64 package systemd docker setup13 setup12 turns linux6.12 smart; do
         "$1" "platform-$name" make test-platforms PLATFORM=$name
     done
     "$1" timing make test-timing
@@ -90,7 +90,7 @@ phase_of() {
     case $1 in
     size-* | chaos-mutants) echo alone ;;  # They have bounds on time.
     slow | platform-debian*) echo alone ;; # They have queues of their own.
-    platform-setup* | platform-linux* | platform-smart) echo core ;; # An emulated machine starves in the queue.
+    platform-setup* | platform-turns | platform-linux* | platform-smart) echo core ;; # An emulated machine starves in the queue.
     timing | long-machine_* | long-deployment_faults | long-cluster_idle) echo core ;; # They mostly wait for timeouts.
     *) if [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}"; then echo alone; else echo queue; fi ;;
     esac

@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/os/device.h"
+#include "common/os/text_file.h"
 #include "fs/admin/copy/mirror_settings.h"
 #include "fs/admin/copy/restore.h"
 #include "fs/admin/mirror/mirror.h"
@@ -16,12 +17,14 @@
 #include <sys/ioctl.h>
 #include <sys/xattr.h>
 
-#define DAMAGED_PATHS_MAX   10
-#define DAMAGED_PATHS_BYTES 1024
-#define DAY_S               86400
-#define VALUE_BYTES         128
-#define METADATA_WAIT_MS    600000
-#define METADATA_POLL_US    500000
+#define DAMAGED_PATHS_MAX    10
+#define DAMAGED_PATHS_BYTES  1024
+#define DAY_S                86400
+#define VALUE_BYTES          128
+#define UDEV_BYTES_MAX       65536
+#define METADATA_WAIT_MS     600000
+#define METADATA_POLL_MS_MIN 10
+#define METADATA_POLL_MS_MAX 500
 
 /* ---- files ---- */
 
@@ -172,6 +175,32 @@ struct vs_json *mirror_record_copy(const struct vs_json *old)
     return j;
 }
 
+/* The kernel does not read the serial number of most USB disks. `setup` shows udev's then. */
+static void read_udev_serial(struct smart_disk *disk)
+{
+    static const char *const keys[] = { "\nE:ID_SCSI_SERIAL=", "\nE:ID_SERIAL_SHORT=" };
+    VS_AUTO_FREE char *number = NULL, *properties = NULL;
+    char path[CLI_PATH_BYTES];
+    size_t len;
+
+    snprintf(path, sizeof(path), "/sys/block/%s/dev", disk->name);
+    if (text_file_load(path, VALUE_BYTES, &number, &len) < 0)
+        return;
+    snprintf(path, sizeof(path), "/run/udev/data/b%.*s", (int)strcspn(number, "\n"), number);
+    if (text_file_load(path, UDEV_BYTES_MAX, &properties, &len) < 0)
+        return;
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        char *value = strstr(properties, keys[i]);
+
+        if (value == NULL)
+            continue;
+        value += strlen(keys[i]);
+        value[strcspn(value, "\n")] = '\0';
+        disk_label_copy(disk->serial, sizeof(disk->serial), value);
+        return;
+    }
+}
+
 /* Disks that take turns have one path, so messages need another name. */
 static void name_disk(const struct mirror *m, struct vs_json *record)
 {
@@ -185,6 +214,8 @@ static void name_disk(const struct mirror *m, struct vs_json *record)
     device_identify(fd, &device);
     device.names[strcspn(device.names, " ")] = '\0';
     smart_disk_init(&disk, "", device.names);
+    if (disk.serial[0] == '\0')
+        read_udev_serial(&disk);
     if (disk.serial[0] != '\0')
         vs_json_set_text(record, "disk", disk.serial);
     else if (ioctl(fd, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
@@ -304,6 +335,7 @@ static int await_metadata_copy(const struct mirror *m)
 {
     const int64_t began_ns = vs_now_ns(&vs_clock_system);
     int64_t waited_ms = 0;
+    unsigned pause_ms = METADATA_POLL_MS_MIN;
 
     while (waited_ms < METADATA_WAIT_MS && !*m->source.is_stopped) {
         CLI_AUTO_JSON struct vs_json *status = cli_read_status(m->target.library.mount);
@@ -311,7 +343,8 @@ static int await_metadata_copy(const struct mirror *m)
         if (vs_json_get(status, "files") != NULL &&
             cli_number(status, "metadata_copy_lag_ms") <= (uint64_t)waited_ms)
             return 0;
-        usleep(METADATA_POLL_US);
+        usleep(pause_ms * 1000);
+        pause_ms = pause_ms < METADATA_POLL_MS_MAX / 2 ? 2 * pause_ms : METADATA_POLL_MS_MAX;
         waited_ms = (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS;
     }
     return cli_fail("%s: its nodes do not have the new metadata yet; see vstackfs status",

@@ -194,7 +194,7 @@ static void add_mirror(struct lines *l, const struct vs_json *mirror, int64_t no
     else
         append(&r, "never complete");
     append(&r, ", to %s", past_text(mirror, "destination"));
-    if (has(mirror, "has_newer_disk") && has(mirror, "disk"))
+    if ((has(mirror, "has_newer_disk") || has(mirror, "takes_turns")) && has(mirror, "disk"))
         append(&r, " (disk %s)", past_text(mirror, "disk"));
     if (number(mirror, "inexact") > 0)
         append(&r, "; inexact copies: %llu", (unsigned long long)number(mirror, "inexact"));
