@@ -42,6 +42,7 @@ class Machine:
         self.disks = []
         self.system = None  # the disk of the metadata
         self.bucket = None
+        self.offsite = None  # the bucket of a mirror
         self.has_disks = 'only-bucket' not in settings.variants
         self.creation_options = ['--encrypt'] if 'encrypted' in settings.variants else []
         self.disks_made = self.day = 0
@@ -77,8 +78,8 @@ class Machine:
         if not os.path.ismount(self.directory):
             return
         self.kill_all()
-        if self.bucket:
-            self.bucket.stop()
+        for bucket in filter(None, (self.bucket, self.offsite)):
+            bucket.stop()
         run('umount', '--lazy', self.directory)
         os.rmdir(self.directory)
 

@@ -19,7 +19,9 @@ Needs root. See docs/TESTING.md.
 # - A snapshot shows the library as it was. Each step compares the snapshot of an earlier step with the model.
 #   Files that were open then must stay the same in it.
 # - A mirror keeps every version and whatever its user puts into it, and `mirror --restore` brings back all that it has
-#   made, from a disk or a second library. Runs and restores are killed, and DEST is changed. (`--groups mirrors`)
+#   made, from a disk or a second library. Runs and restores are killed, and DEST is changed. Mirrors of chosen folders
+#   and to a bucket also get wrong operands, and run twice. The bucket alone must restore the library, and has nothing
+#   in plain. (`--groups mirrors`)
 # - `undo --damaged` reverts only the files with an alarm, and a mirror repairs a library that has lost three disks. A
 #   fixed sequence gives each command a wrong operand, kills it, and runs it twice.
 # - The usage of a folder with a limit is the sum that find computes, and writes stop exactly there.

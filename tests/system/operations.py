@@ -6,6 +6,7 @@ step, World.check() compares the library and the trash with the model.
 import random
 
 import acl_operations as acls
+import backup_operations as backups
 import copy_operations as copies
 import damage_operations as damage
 import disk_operations as disks
@@ -51,6 +52,8 @@ TABLE = [
     (mirrors.change_mirror, 'mirrors', 3),
     (mirrors.restore_mirror, 'mirrors', 2),
     (mirrors.restore_second_library, 'mirrors', 1),
+    (backups.mirror_chosen_folders, 'mirrors', 3),
+    (backups.mirror_to_bucket, 'mirrors', 2),
     (damage.repair_from_mirror, 'mirrors', 0),
     (damage.undo_damaged, 'holds', 0),
     (acls.chmod, 'acls', 3),

@@ -11,6 +11,9 @@ model_test --modes embedded --shorten 0 --seeds 1029,1041,1053
 # Mirrors that are killed, changed by their user, and restored
 model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 write:4 mirror_folder:1 change_mirror:1 write:5
     kill_mirror:1 mirror_folder:2 restore_mirror:1 restore_second_library:1'
+# Mirrors of chosen folders and to a bucket
+model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 write:4 link:1 mirror_chosen_folders:1 mirror_to_bucket:1
+    rename_folder:1 overwrite:1 delete:1 mirror_chosen_folders:2 mirror_chosen_folders:3 mirror_to_bucket:2'
 # The policy `hold`, with hard links, other folders and exports
 model_test --modes embedded --shorten 0 --steps 'write:1 write:2 write:3 write:4 protect_top:1 link:1 link:2 overwrite:1
     delete_elsewhere:1 delete_elsewhere:2 delete:1 export_folder:1 empty_trash:1 pass_days:1 release_holds:1 pass_days:2'
