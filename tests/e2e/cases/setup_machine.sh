@@ -34,6 +34,7 @@ SETUP_OPTIONS=--plain nas_dialog 'see=library [1-6]' 'key=1-7\n' 'see=library [1
     'see=Format 6 blank' 'key=y\n'
 says 'any 2 of 5 disks'
 says 'NOT encrypted'
+says 'files are kept for up to 365 days'
 says '^/mnt/videos: ok'
 equal library "$(nas_status '"\(.tolerates.disks) \(.nodes | length) \(.mirrors | length)"')" '2 5 1'
 equal alerts "$(jq -r .path "$WORK/posts")" /secret-topic
