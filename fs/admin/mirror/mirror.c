@@ -38,6 +38,15 @@ static void fail_run(struct mirror *m, const char *what, int error)
     fail(m, &m->target, m->target.first, what, error);
 }
 
+bool mirror_check_lost_disk(struct mirror *m)
+{
+    if (!m->has_lost_disk && m->encrypted != NULL && mirror_encrypted_has_lost_disk(m->encrypted)) {
+        m->has_lost_disk = true;
+        fail_run(m, "its disk has failed, or was unplugged", -EIO);
+    }
+    return m->has_lost_disk;
+}
+
 /* Open the directory of the destination that has, or gets, the name `e`. */
 static int open_parent(const struct mirror *m, const struct copy_entry *e)
 {
@@ -190,8 +199,12 @@ static void add_all(struct mirror *m)
         update_directory(m, m->source.first, false);
     for (struct copy_entry *e = m->source.first->next;
          e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
+        const uint64_t failed_before = m->events[MIRROR_FAILED];
+
         if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
             mirror_fetch(m, e);
+        if (m->events[MIRROR_FAILED] > failed_before && mirror_check_lost_disk(m))
+            return;
         /* The others may be renames. */
         if (m->files[e->first_link->number].found == NULL && !m->is_dry_run)
             place(m, e, false);

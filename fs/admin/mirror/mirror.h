@@ -91,7 +91,7 @@ struct mirror {
     uint64_t began_ms;         /* before its snapshot */
     bool is_called_off;        /* by the user, or because another run is at work */
     char snapshot[64];         /* that `source` reads, or "" */
-    bool has_lost_snapshot;
+    bool has_lost_snapshot, has_lost_disk;
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
@@ -134,6 +134,9 @@ int mirror_scan_target_again(struct mirror *m);
 
 /* ---- mirror.c ---- */
 
+/* Fail the run if the disk of its encrypted destination is gone, and return whether it is. That
+ * library still takes names, and would let the run wait for each file and each deletion. */
+bool mirror_check_lost_disk(struct mirror *m);
 bool mirror_may_delete(const struct mirror *m);
 bool mirror_is_obsolete(const struct mirror_name *n);
 void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n);

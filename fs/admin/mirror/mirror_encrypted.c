@@ -280,6 +280,14 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
     return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
 }
 
+bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+
+    return !mirror_is_in_bucket(e->name) &&
+           cli_state_is(vs_json_first(vs_json_get(status, "nodes")), "down");
+}
+
 /* Metadata that was rebuilt may lack files, whose fragments then look like orphans. Three things
  * show that it lacks none that matters: the run has found or made a copy of every file of the
  * source, the library can read all that it has, and `gc --yes` refuses while the node has a file

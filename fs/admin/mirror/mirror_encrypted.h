@@ -38,6 +38,8 @@ const char *mirror_bucket_name(const char *bucket, char ret[S3_PLACE_BYTES]);
  * gets a new library, if it is unused. Returns the exit code; close it also after a failure. */
 int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path);
+/* Whether its disk has failed or was pulled. A bucket may return, so it never counts. */
+bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
 /* Release the deletion hold that a restore or a rebuild has begun, if that is safe. Call it only
  * after a complete run. Returns whether it was released. */
 bool mirror_encrypted_end_hold(const struct mirror_encrypted *e);

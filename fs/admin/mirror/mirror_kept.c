@@ -247,7 +247,7 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
 }
 
 /* What is not deleted after the last request waits for the next run. */
-static void expire_in_encrypted(const struct mirror *m)
+static void expire_in_encrypted(struct mirror *m)
 {
     const struct trash_request q = { .verb = TRASH_CATCH_UP,
                                      .running_s = m->settings.witness.trusted.running_s };
@@ -255,7 +255,7 @@ static void expire_in_encrypted(const struct mirror *m)
     for (unsigned n = 0; n < CATCH_UPS_MAX && !*m->source.is_stopped; n++) {
         CLI_AUTO_JSON struct vs_json *response = copy_trash_ask(m->target.library.mount, &q);
 
-        if (vs_json_get(response, "is_collecting") == NULL)
+        if (vs_json_get(response, "is_collecting") == NULL || mirror_check_lost_disk(m))
             return;
     }
 }

@@ -331,7 +331,7 @@ int mirror_record_damage(struct mirror *m, uint64_t count)
 
 /* A library sends its metadata to its nodes in the background. Until then, the new names would be
  * lost with this machine. Returns the exit code. */
-static int await_metadata_copy(const struct mirror *m)
+static int await_metadata_copy(struct mirror *m)
 {
     const int64_t began_ns = vs_now_ns(&vs_clock_system);
     int64_t waited_ms = 0;
@@ -343,6 +343,8 @@ static int await_metadata_copy(const struct mirror *m)
         if (vs_json_get(status, "files") != NULL &&
             cli_number(status, "metadata_copy_lag_ms") <= (uint64_t)waited_ms)
             return 0;
+        if (mirror_check_lost_disk(m))
+            return 1;
         usleep(pause_ms * 1000);
         pause_ms = pause_ms < METADATA_POLL_MS_MAX / 2 ? 2 * pause_ms : METADATA_POLL_MS_MAX;
         waited_ms = (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS;

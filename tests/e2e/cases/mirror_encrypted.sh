@@ -73,6 +73,22 @@ mirror 0 .complete true "$home" "$usb"
 has_nothing_plain
 equal "the disks" "$(MNT=$home vs_status '[.mirrors[].disk] | sort | join(" ")')" 'BLUE RED'
 
+echo "== a run ends when its disk is pulled, and the next one completes it"
+for n in 1 2 3; do make_bytes "$home/Family/new-$n" 200000; done
+"$VSTACKFS" mirror --json --bwlimit 100K "$home" "$usb" >"$WORK/report" 2>"$WORK/warnings" </dev/null &
+run=$!
+await "$PATIENCE_S" is_copying
+xfs_io -x -c shutdown "$usb"
+await "$PATIENCE_S" test ! -e /proc/$run/root
+refute wait $run
+jq -c .failed "$WORK/report" | finds 'its disk has failed, or was unplugged'
+equal "failed files" "$(jq '[.failed[].path | select(test("new-"))] | length' "$WORK/report")" 1
+plug BLUE
+mirror 0 .complete true "$home" "$usb"
+mirror 0 .damaged '[]' --verify "$home" "$usb"
+rm "$home"/Family/new-*
+mirror 0 .removed 3 "$home" "$usb"
+
 echo "== the trash names the backup of a file that it no longer has"
 rm "$home/Family/long.srt"
 mirror 0 .removed 1 "$home" "$usb"
