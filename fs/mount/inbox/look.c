@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
+#include "fs/mount/inbox/recording.h"
 #include "fs/mount/read/checksums.h"
 #include "fs/mount/read/completeness.h"
 #include "fs/mount/tree/file_info.h"

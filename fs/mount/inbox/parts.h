@@ -190,13 +190,4 @@ int inbox_check_dir_move(struct vsfs *fs, uint64_t source, struct inbox_name to)
 /* Say whether an upload may have been copied from the library file `there`. (waits) */
 bool inbox_is_copy_of(struct vsfs *fs, struct content *upload, const struct ns_attr *there);
 
-/* ---- functions of fs/mount/inbox/recording.c (they wait) ---- */
-/* Return why this playlist must wait. */
-enum inbox_why inbox_playlist_why(struct vsfs *fs, struct inbox_name at, struct content *c);
-/* Say whether a playlist without an end in the same directory names this file. */
-bool inbox_is_segment(struct vsfs *fs, struct inbox_name at);
-/* Say whether this file is a playlist or a segment of a recording in progress. Then a new file of
- * that name replaces it before it is published. */
-bool inbox_is_recording(struct vsfs *fs, uint64_t ino, struct inbox_name at);
-
 #endif

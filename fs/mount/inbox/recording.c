@@ -2,6 +2,7 @@
  * until their playlist has ended.
  *
  * Failure: a playlist that cannot be read counts as ended, and its segments are published. */
+#include "fs/mount/inbox/recording.h"
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/parts.h"
 #include "fs/mount/read/content.h"

@@ -15,6 +15,7 @@
 #include "common/base/log.h"
 #include "fs/mount/inbox/card.h"
 #include "fs/mount/inbox/parts.h"
+#include "fs/mount/inbox/recording.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/notify.h"
 #include "fs/mount/jobs/media_worker.h"
