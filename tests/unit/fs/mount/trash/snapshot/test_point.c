@@ -1,4 +1,5 @@
 /* Which snapshots exist, and which are listed. */
+#include "meta/client/trash_read.h"
 #include "meta/model/trash_op.h"
 #include "tests/support/meta_twist.h"
 #include "tests/support/trash_snapshot_rig.h"
@@ -133,18 +134,26 @@ static void a_later_temporary_file_never_enters_now(void **state)
     srig_check(r, second, "a.part", "a");
 }
 
-static void a_temporary_file_that_no_snapshot_has_leaves_no_history(void **state)
+static void a_temporary_file_that_no_snapshot_has_logs_only_its_directory(void **state)
 {
     struct names_rig *r = srig_start(state, 0);
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    char hour[64];
     uint64_t seq;
 
+    next_hour(r, hour); /* Each new minute needs another record. */
     (void)srig_now();
     seq = trash_state_of(r).next_seq;
     names_rig_put(r, AT(r, "a.part"), "a");
     trig_overwrite(r, "a.part", "b");
     trig_move(r, "a.part", "b.part");
     trig_remove(r, "b.part");
-    assert_int_equal(trash_state_of(r).next_seq, seq);
+    assert_int_equal(trash_state_of(r).next_seq, seq + 1);
+    assert_int_equal(trash_record_read(r->fs->meta, seq, &texts, &t), 0);
+    assert_int_equal(t.kind, TRASH_ATTR);
+    assert_int_equal(t.ino, NS_INO_ROOT);
+    vs_buf_close(&texts);
 }
 
 static void a_temporary_file_does_not_change_the_time_of_its_directory_in_now(void **state)
@@ -271,7 +280,7 @@ int main(void)
         SNAPSHOT_TEST(temporary_files_never_change_the_snapshot_of_a_minute),
         SNAPSHOT_TEST(now_keeps_its_temporary_files_whatever_becomes_of_them),
         SNAPSHOT_TEST(a_later_temporary_file_never_enters_now),
-        SNAPSHOT_TEST(a_temporary_file_that_no_snapshot_has_leaves_no_history),
+        SNAPSHOT_TEST(a_temporary_file_that_no_snapshot_has_logs_only_its_directory),
         SNAPSHOT_TEST(a_temporary_file_does_not_change_the_time_of_its_directory_in_now),
         SNAPSHOT_TEST(now_outlasts_the_record_of_an_earlier_seal),
         SNAPSHOT_TEST(now_without_a_seal_has_the_temporary_files_from_before_the_next_change),
