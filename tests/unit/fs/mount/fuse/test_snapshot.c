@@ -1,4 +1,4 @@
-/* The index of the trash follows the log without a user. */
+/* The index of the trash follows the log in the background, from its first use on. */
 #include "fs/mount/fuse/snapshot.h"
 #include "tests/support/timing.h"
 #include "tests/support/trash_rig.h"
@@ -18,13 +18,22 @@ static void await_indexed(struct names_rig *r)
     }
 }
 
-static void old_and_new_records_are_indexed_in_the_background(void **state)
+static void use_index(void)
+{
+    struct trash_window window;
+
+    assert_int_equal(trash_index_update(fuse_snapshots()->index, &window), 0);
+}
+
+static void only_an_index_that_was_used_follows_the_log(void **state)
 {
     struct names_rig *r = trig_start(state);
 
     names_rig_put(r, AT(r, "a"), "a");
     assert_int_equal(fuse_snapshots_start(r->fs, 0, VS_NS_PER_MS), 0);
-    await_indexed(r);
+    usleep(100000); /* The indexer gets many turns. */
+    assert_int_equal(trash_index_end(fuse_snapshots()->index), 1);
+    use_index();
     trig_remove(r, "a");
     await_indexed(r);
 }
@@ -37,7 +46,9 @@ static void the_start_reads_nothing_and_the_next_session_has_its_own_indexer(voi
     assert_int_equal(fuse_snapshots_start(r->fs, HANG_NS, HANG_NS), 0);
     assert_int_equal(trash_index_end(fuse_snapshots()->index), 1);
     fuse_snapshots_stop();
-    assert_int_equal(fuse_snapshots_start(r->fs, 0, HANG_NS), 0);
+    assert_int_equal(fuse_snapshots_start(r->fs, 0, VS_NS_PER_MS), 0);
+    use_index();
+    trig_remove(r, "a");
     await_indexed(r);
 }
 
@@ -52,7 +63,7 @@ static int teardown(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        INDEXER_TEST(old_and_new_records_are_indexed_in_the_background),
+        INDEXER_TEST(only_an_index_that_was_used_follows_the_log),
         INDEXER_TEST(the_start_reads_nothing_and_the_next_session_has_its_own_indexer),
     };
 
