@@ -338,8 +338,9 @@ static void *scan_target(void *arg)
     return NULL;
 }
 
-/* The two sides are on different disks, so they are scanned at the same time. */
-static int scan_both(struct mirror *m, const char *identity)
+/* The two sides are on different disks, so they are scanned at the same time. Nothing may read a
+ * status meanwhile, because that forks. */
+static int scan_both(struct mirror *m)
 {
     struct target_scan scan = { .target = &m->target };
     pthread_t thread;
@@ -348,8 +349,7 @@ static int scan_both(struct mirror *m, const char *identity)
     m->target.description = COPY_WITH_ORIGINS;
     if (vs_thread_start(&thread, scan_target, &scan) < 0)
         return cli_fail("cannot start a thread");
-    mirror_check_hold(m);
-    code = mirror_open_snapshot(m, identity) || copy_scan(&m->source);
+    code = copy_scan(&m->source);
     pthread_join(thread, NULL);
     return code || scan.code;
 }
@@ -378,7 +378,8 @@ int mirror_open(struct mirror *m, const char *destination)
         return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
     if (open_target(m, identity) != 0 || pair(m, identity) != 0)
         return 1;
-    return scan_both(m, identity);
+    mirror_check_hold(m);
+    return mirror_open_snapshot(m, identity) || scan_both(m);
 }
 
 static void forget_claims(struct mirror *m)
