@@ -355,11 +355,14 @@ export function mountUploads(element, currentFolder, mayReplace) {
   });
   // The whole page takes drops: beside a small area the browser would open the film instead.
   const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
-  addEventListener("dragover", (event) => {
-    if (!hasFiles(event)) return;
-    event.preventDefault();
-    document.body.dataset.dropTarget = "";
-  });
+  // An element that has only just come under the pointer has had no dragover yet.
+  for (const type of ["dragenter", "dragover"]) {
+    addEventListener(type, (event) => {
+      if (!hasFiles(event)) return;
+      event.preventDefault();
+      document.body.dataset.dropTarget = "";
+    });
+  }
   addEventListener("dragleave", (event) => {
     if (event.relatedTarget === null) delete document.body.dataset.dropTarget;
   });

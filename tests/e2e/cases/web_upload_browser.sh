@@ -77,7 +77,9 @@ with Browser(390, 800) as b:
                   ".find(Boolean)")
     assert int(first) >= 1 << 20, f"after the reload it went on at {first}"
 
-    b.cdp("Input.dispatchDragEvent", type="dragEnter", x=300, y=300,
+    # An element that the pointer reaches in the moment of the drop gets a dragenter, but no dragover.
+    button = b.run("return document.querySelector('#upload').getBoundingClientRect()")
+    b.cdp("Input.dispatchDragEvent", type="dragEnter", x=button["x"] + 5, y=button["y"] + 5,
           data={"items": [], "files": [f"{work}/Series"], "dragOperationsMask": 1})
     b.cdp("Input.dispatchDragEvent", type="drop", x=300, y=300,
           data={"items": [], "files": [f"{work}/Series"], "dragOperationsMask": 1})
