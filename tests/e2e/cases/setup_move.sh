@@ -2,6 +2,8 @@
 # Three data disks and two parity disks become a library by `setup` alone, as in docs/guide/MIGRATION.md. The move is paused, and
 # all processes of the machine are killed during it. That is no power cut: the disks keep what was not synced.
 . "$(dirname "$0")/../nas_lib.sh"
+missing=$(PYTHONPATH=$ROOT/tests/e2e python3 -c 'import browser; print(browser.missing() or "")')
+[ -z "$missing" ] || skip "there is no $missing"
 for n in 1 2 3; do
     new_disk data$n 1G
     give_serial data$n DATA-000$n
@@ -30,6 +32,7 @@ move_is() { [ "$(nas_status "$1")" = "$2" ]; }
 files_on_disks() { nas sh -c 'find /mnt/disk*/Shows -type f' | wc -l; }
 problems_of() { reported nas vstackfs status --json | jq -ec --arg cause "$1" '[.problems[] | select(.cause == $cause)]'; }
 paste_remedy() { nas sh -ec "$(remedy_of "$@")"; }
+page_shows() { nsenter --net=/run/netns/nas "$ROOT/tests/e2e/web_move.py" https://127.0.0.1:8080/ "$PASSWORD" "$@"; }
 
 # stop_at FILE: the next run of the service is stopped when it reads that file. Without FILE, it is not.
 stop_at() {
@@ -67,6 +70,7 @@ await "$PATIENCE_S" is_stopped
 equal status "$(nas_status '"\(.state) \(.cause) \(.move.running) \(.nodes | length)"')" 'degraded files_unmoved true 5'
 exits 1 nas vstackfs move 2>"$WORK/out"
 says 'running already'
+page_shows unprotected 'The move is running' '% is done'
 
 echo "== it is paused"
 paste_remedy files_unmoved disable
@@ -77,6 +81,7 @@ equal status "$(nas_status '"\(.cause) \(.move.running) \(.move.files_left)"')" 
 reported nas vstackfs status | tee "$WORK/out"
 says "$left files? (is|are) unprotected"
 says 'not running; [1-9][0-9]? % is done'
+page_shows "$(grep -m 1 -oE '[0-9]+ files? (is|are) unprotected' "$WORK/out")" "The move is not running; $((100 * (12 - left) / 12)) % is done"
 
 echo "== it continues, and the machine is killed and started again"
 stop_at /mnt/disk1/Shows/1d
