@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# setup.sh 12|13 [quick_start|migration]: those guides on that Debian, with its own kernel and udev, in QEMU with software emulation
-# and without a network. The disks are emulated SATA and USB disks. setup_guest.sh has what happens in each boot.
+# setup.sh 12|13 [quick_start|migration|raid]: those guides, and the refusal to erase an md array, on that Debian with its own
+# kernel and udev, in QEMU with software emulation and without a network. The disks are emulated SATA and USB disks.
+# setup_guest.sh has what happens in each boot.
 # It needs root, x86-64, QEMU and debootstrap. VSTACK_DEB names a package for that Debian, instead of building one.
-release=${1:?usage: $0 12|13 [quick_start|migration]}
-guides=${2:-quick_start migration}
+release=${1:?usage: $0 12|13 [quick_start|migration|raid]}
+guides=${2:-quick_start migration raid}
 here=$(dirname "$(realpath "$0")")
 CASE_DIR=$(realpath -m "$here/../../build/setup-$release")
 . "$here/../e2e/lib.sh"
@@ -143,6 +144,12 @@ follow_migration() {
     install_system
     boot_and_cut_power 6 U1 U2 U3 P1 P2
     boot 7 P2 U3 P1 U1 U2
+}
+
+follow_raid() {
+    truncate -s 1G "$disks"/{M1,M2}
+    install_system
+    boot 8 M1 M2
 }
 
 build_package

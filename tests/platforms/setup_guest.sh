@@ -210,4 +210,57 @@ boot_7() {
     is_quoted_in MIGRATION.md migration.txt
 }
 
+# The sectors that were written and discarded, by the kernel's count.
+changes_of() {
+    awk '{ print $7, $14 }' "/sys/block/$(device_of "$1")/stat"
+}
+
+# refuses_members REASON: although anna would agree to everything, no command erases M1 or M2.
+refuses_members() {
+    local serial disk before
+    for serial in M1 M2; do
+        disk=/dev/disk/by-id/ata-Example_HD20_EXAMPLE-$serial
+        before=$(changes_of $serial)
+        refute dialog "key=E-$serial\ny\n" -- node add "$disk" --mount /mnt/library
+        grep -E -- "$1" /run/dialog
+        refute dialog "key=E-$serial\ny\n" -- node replace n1 "$disk" --mount /mnt/library
+        grep -E -- "$1" /run/dialog
+        [ "$(changes_of $serial)" = "$before" ]
+    done
+}
+
+boot_8() {
+    local disk=/dev/disk/by-id/ata-Example_HD20_EXAMPLE before
+    say "an md array of a whole disk and a partition, on Linux $(uname -r)"
+    install_package
+    echo 2048 | sfdisk --quiet $disk-M2
+    udevadm settle
+    mdadm --create /dev/md0 --run --assume-clean --level=1 --raid-devices=2 $disk-M1 $disk-M2-part1
+    mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 -J size=4 -T largefile /dev/md0
+    mount --mkdir /dev/md0 /mnt/old
+    echo wedding >/mnt/old/video
+    umount /mnt/old
+    await grep -qx clean /sys/block/md0/md/array_state # Until then, md itself writes.
+
+    say "setup offers no member of the array, which is assembled and not mounted"
+    before=$(changes_of M1 && changes_of M2)
+    refute dialog 'key=1-2\nE-M1\nE-M2\n\x04' -- setup
+    [ "$(grep -cE '^ +- +.*EXAMPLE-M[12] .*in use' /run/dialog)" = 2 ]
+    [ "$(changes_of M1 && changes_of M2)" = "$before" ]
+
+    say "node add and node replace refuse them"
+    mkdir /mnt/library
+    vstackfs --data /var/lib/library /mnt/library
+    refuses_members '\(in use\)'
+    mount -o ro /dev/md0 /mnt/old
+    [ "$(</mnt/old/video)" = wedding ]
+    umount /mnt/old
+
+    say "once the array is stopped, the same answers erase a member"
+    mdadm --stop /dev/md0
+    dialog 'key=E-M1\ny\n' -- node add $disk-M1 --mount /mnt/library
+    [ "$(blkid -p -o value -s TYPE $disk-M1-part1)" = xfs ]
+    vstackfs umount /mnt/library
+}
+
 run_this_boot

@@ -4,7 +4,7 @@
 set -euo pipefail
 . "$(dirname "$0")/tree_lib.sh"
 
-packages="linux-image-amd64, systemd-sysv, udev, dbus, sudo, samba, samba-vfs-modules, smbclient, curl, jq, e2fsprogs, zstd"
+packages="linux-image-amd64, systemd-sysv, udev, dbus, sudo, samba, samba-vfs-modules, smbclient, curl, jq, e2fsprogs, zstd, mdadm"
 packages+=", $(dpkg-deb -f "$2" Depends), $(dpkg-deb -f "$2" Recommends)"
 vm=$cache/vm-$1-$(sha256sum <<<"$packages" | cut -c 1-8)
 root=$vm/root
