@@ -365,7 +365,7 @@ def is_header(block: bytes, magic: bytes, seed: int = 0) -> bool:
         return False
     if crc32c(block[:8] + bytes(4) + block[12:], seed) != int.from_bytes(block[8:12], "little"):
         return False
-    require_format(int.from_bytes(block[4:6], "little"), 3 if magic == b"VSID" else 2, "a node")
+    require_format(int.from_bytes(block[4:6], "little"), 4 if magic == b"VSID" else 2, "a node")
     return True
 
 

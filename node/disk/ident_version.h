@@ -6,7 +6,7 @@
 enum sb_ident_version {
     SB_IDENT_FIRST = 1,
     SB_IDENT_CRC64 = 2,  /* Records may have a CRC-64. */
-    SB_IDENT_RAISED = 3, /* node/store/store_version.h */
+    SB_IDENT_RAISED = 4, /* node/store/store_version.h; release 1.2 raises it to 3 */
     SB_IDENT_NEWEST = SB_IDENT_RAISED,
 };
 

@@ -94,7 +94,7 @@ static bool look_judge(struct look_op *o, char why[VS_WHY_BYTES])
         vs_id_cmp(&id.cluster, &s->config.cluster) == 0 &&
         vs_id_cmp(&id.store, &s->config.store) == 0) {
         s->is_removed = id.is_removed;
-        s->is_raised = id.is_raised;
+        s->is_raised = id.version == S3_IDENTITY_RAISED;
         return false;
     }
     (void)vs_explain(

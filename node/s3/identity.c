@@ -3,6 +3,7 @@
  * Happy path: made once, when the store is new, on the condition that there is none; read when the
  * store is opened and from time to time. Failure: a prefix that has an identity, or objects, is
  * refused, so two clusters never write to the same one. */
+#include "common/base/assert.h"
 #include "common/base/err.h"
 #include "common/os/waiter.h"
 #include "node/s3/impl.h"
@@ -11,22 +12,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_LINE   "vstack object store 1\n"
-#define RAISED_LINE  "vstack object store 2\n" /* in its place: node/store/store_version.h */
-#define REMOVED_LINE "removed\n"               /* follows the ids; older versions do not read it */
+#define HEADING      "vstack object store " /* A digit follows, and ends the line. */
+#define REMOVED_LINE "removed\n"            /* follows the ids; older versions do not read it */
 #define ASK_MS       15000
 
 int s3_identity_from_text(const char *text, struct s3_identity *ret)
 {
-    const size_t first = strlen(FIRST_LINE);
     char cluster[VS_ID_TEXT_BYTES], store[VS_ID_TEXT_BYTES];
-    struct s3_identity id = { .is_raised = strncmp(text, RAISED_LINE, first) == 0 };
-    const bool is_known_version = id.is_raised || strncmp(text, FIRST_LINE, first) == 0;
+    struct s3_identity id = { .version = S3_IDENTITY_FIRST };
+    const char *digit;
 
-    if (strncmp(text, "vstack object store ", 20) == 0 && !is_known_version)
+    if (strncmp(text, HEADING, strlen(HEADING)) != 0)
+        return -VS_ECORRUPT;
+    digit = text + strlen(HEADING);
+    if (digit[0] < '0' + S3_IDENTITY_FIRST || digit[0] > '0' + S3_IDENTITY_RAISED ||
+        digit[1] != '\n')
         return -VS_ENEWER;
-    if (!is_known_version ||
-        sscanf(text + first, "cluster %32[0-9a-f]\nstore %32[0-9a-f]\n", cluster, store) != 2 ||
+    id.version = digit[0] - '0';
+    if (sscanf(digit + 2, "cluster %32[0-9a-f]\nstore %32[0-9a-f]\n", cluster, store) != 2 ||
         vs_id_from_text(cluster, &id.cluster) < 0 || vs_id_from_text(store, &id.store) < 0)
         return -VS_ECORRUPT;
     id.is_removed = strstr(text, "\n" REMOVED_LINE) != NULL;
@@ -40,9 +43,9 @@ static void identity_to_text(const struct s3_identity *id, char text[S3_IDENTITY
 
     vs_id_to_text(&id->cluster, cluster);
     vs_id_to_text(&id->store, store);
-    snprintf(text, S3_IDENTITY_BYTES, "%scluster %s\nstore %s\n%s",
-             id->is_raised ? RAISED_LINE : FIRST_LINE, cluster, store,
-             id->is_removed ? REMOVED_LINE : "");
+    VS_ASSERT(id->version >= S3_IDENTITY_FIRST && id->version <= S3_IDENTITY_RAISED);
+    snprintf(text, S3_IDENTITY_BYTES, HEADING "%d\ncluster %s\nstore %s\n%s", id->version, cluster,
+             store, id->is_removed ? REMOVED_LINE : "");
 }
 
 static bool is_same_store(const struct s3_identity *a, const struct s3_identity *b)
@@ -219,7 +222,9 @@ static int make_identity(struct s3_store *s, struct ask *a, const struct s3_iden
 int s3_store_format(const char *place, const struct vs_id *cluster, const struct vs_id *store,
                     char why[VS_WHY_BYTES])
 {
-    const struct s3_identity id = { .cluster = *cluster, .store = *store };
+    const struct s3_identity id = { .cluster = *cluster,
+                                    .store = *store,
+                                    .version = S3_IDENTITY_FIRST };
     struct s3_store *s;
     struct ask *a;
     int r = open_ask(place, &s, &a, why);
@@ -254,14 +259,14 @@ static int change_identity(struct s3_store *s, void (*change)(struct s3_identity
         r = -ESTALE;
     wanted = found;
     change(&wanted);
-    if (r == 0 && (wanted.is_removed != found.is_removed || wanted.is_raised != found.is_raised)) {
+    if (r == 0 && (wanted.is_removed != found.is_removed || wanted.version != found.version)) {
         identity_to_text(&wanted, a->text);
         r = ask(a, HTTP_PUT, why);
     }
     free(a);
     if (r == 0) {
         s->is_removed = wanted.is_removed;
-        s->is_raised = wanted.is_raised;
+        s->is_raised = wanted.version == S3_IDENTITY_RAISED;
     }
     return r;
 }
@@ -278,7 +283,7 @@ static void mark_in_use(struct s3_identity *id)
 
 static void mark_raised(struct s3_identity *id)
 {
-    id->is_raised = true;
+    id->version = S3_IDENTITY_RAISED;
 }
 
 int s3_store_set_removed(struct chunk_store *base, bool is_removed)

@@ -201,7 +201,7 @@ watch_nodes() {
 check_spin_up() {
     # A new library uses each node once for these two, which would wake its disk. Node daemons take their time.
     run_workers
-    await "$PATIENCE_S" store_versions_are 3
+    await "$PATIENCE_S" store_versions_are 4
     await "$PATIENCE_S" disks_are_scrubbed
     fall_asleep 6
     cmp "$WORK/video" "$MNT/video" &

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../recovery_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 
-RELEASES=${RELEASES:-d29d0aa7 a7aa1efd}
+RELEASES=${RELEASES:-d29d0aa7 a7aa1efd 0dce9303}
 node_files() { find "$WORK/$release" "$CASE_DIR/s3" -type f -exec cksum {} + | sort; }
 
 make_bytes "$WORK/video" "$MIB"

@@ -86,15 +86,15 @@ static void a_raised_version_is_never_lowered(void **state)
 
     assert_int_equal(sb_rig_open(rig), 0);
     assert_int_equal(chunk_store_raise_version(rig->ss.s), 0);
-    assert_ident_version(rig, 3);
+    assert_ident_version(rig, 4);
     assert_int_equal(put_crc64(rig, 1, "abc", "abc"), 0);
-    assert_ident_version(rig, 3);
+    assert_ident_version(rig, 4);
     sb_rig_close(rig);
     assert_int_equal(sb_rig_open(rig), 0);
     sb_rig_flip(rig, SB_IDENT_NAME, 100, 1);
     sb_rig_flip(rig, SB_IDENT_NAME, SB_BLOCK_BYTES + 100, 1);
     assert_true(sb_store_scrub(rig->ss.s, ignore_damage, NULL) >= 0);
-    assert_ident_version(rig, 3);
+    assert_ident_version(rig, 4);
 }
 
 static void an_interrupted_raise_is_completed(void **state)
