@@ -48,6 +48,21 @@ for n in range(256):
         os.mknod("/dev/loop%d" % n, stat.S_IFBLK, os.makedev(7, n))'
 }
 
+# The container has neither udev nor the generator for /etc/fstab.
+nas_mount_disks_at_boot() {
+    nas tee /etc/systemd/system/disks.service >/dev/null <<'UNIT'
+[Unit]
+Before=vstackfs.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=sh -c 'cp -a /root/loop* /dev && mount -a'
+[Install]
+WantedBy=multi-user.target
+UNIT
+    nas sh -ec 'cp -a /dev/loop*p1 /root; systemctl enable disks'
+}
+
 nas_receive_alerts() {
     rm -f "$WORK/port"
     nas systemd-run --quiet python3 /case/alert_receiver.py /case

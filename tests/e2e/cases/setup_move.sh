@@ -87,18 +87,8 @@ echo "== it continues, and the machine is killed and started again"
 stop_at /mnt/disk1/Shows/1d
 paste_remedy files_unmoved enable
 await "$PATIENCE_S" is_stopped
-nas tee /etc/systemd/system/disks.service >/dev/null <<'UNIT'
-# The container has neither udev nor the generator for /etc/fstab.
-[Unit]
-Before=vstackfs.service
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=sh -c 'cp -a /root/loop* /dev && mount -a'
-[Install]
-WantedBy=multi-user.target
-UNIT
-nas sh -ec 'cp -a /dev/loop*p1 /root; systemctl enable disks; rm /etc/systemd/system/vstack-move.service.d/stop.conf; touch /mnt/disk2/inbox'
+nas_mount_disks_at_boot
+nas sh -ec 'rm /etc/systemd/system/vstack-move.service.d/stop.conf; touch /mnt/disk2/inbox'
 dp_power_off nas
 dp_power_on nas
 dp_await_mount nas
