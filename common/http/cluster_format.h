@@ -14,8 +14,8 @@
 #ifndef VS_COMMON_HTTP_CLUSTER_FORMAT_H
 #define VS_COMMON_HTTP_CLUSTER_FORMAT_H
 
-#define CLUSTER_FORMAT      12
-#define CLUSTER_FORMAT_TEXT "12"
+#define CLUSTER_FORMAT      13
+#define CLUSTER_FORMAT_TEXT "13"
 
 #define CLUSTER_FORMAT_HEADER       "VStack-Format"
 /* packaging/postinst searches the programs for this text. */

@@ -9,8 +9,7 @@
 
 struct trash_event {
     uint64_t seq, ino;
-    uint64_t dir;  /* that gains or loses the name; 0 if `links` is 0 */
-    uint64_t path; /* trash_index_path() of the place, in the events of an index */
+    uint64_t dir; /* that gains or loses the name; 0 if `links` is 0 */
     /* A number for the name in `dir`, or for that of the extended attribute. An index has hashes.
      */
     uint32_t name;

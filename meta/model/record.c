@@ -373,8 +373,10 @@ static const struct record_kind *kind_of(unsigned table)
 #define STATE_FORMAT_ACLS 3 /* has the fields of the second format */
 #define STATE_FORMAT_RUNS 4 /* has those, and then state_run_fields() */
 #define STATE_FORMAT_12   5 /* has the same */
+#define STATE_FORMAT_13   6 /* has the same */
 
 #define TRASH_FORMAT_DIR_TIMES 4 /* has the fields of the third format */
+#define TRASH_FORMAT_INDEXED   5 /* has those, and then trash_state_index_fields() */
 
 /* Return the format of a record. The second format is used only if one of the added fields is not
  * 0, so that each record has only one encoding. */
@@ -394,6 +396,8 @@ static uint8_t format_of(unsigned table, const void *record)
                      : table == NS_T_NODE    ? n->state != NS_NODE_IN || n->capacity_bytes != 0
                                              : false;
 
+    if (table == NS_T_TRASH && trash->indexed.end != 0)
+        return TRASH_FORMAT_INDEXED;
     if (table == NS_T_TRASH && trash->classes.is_on)
         return trash->classes.logs_dir_times ? TRASH_FORMAT_DIR_TIMES : NS_RECORD_FORMAT_3;
     if (table == NS_T_TRASH_LOG && ((const struct trash_record *)record)->standing.since_s != 0)
@@ -404,6 +408,8 @@ static uint8_t format_of(unsigned table, const void *record)
         says_more = trash->seal.seq != 0;
     if (table == NS_T_TRASH_LOG)
         says_more = ((const struct trash_record *)record)->cookie != 0;
+    if (table == NS_T_STATE && state->has_format_13)
+        return STATE_FORMAT_13;
     if (table == NS_T_STATE && state->has_format_12)
         return STATE_FORMAT_12;
     if (table == NS_T_STATE && state->first_run != 0)
@@ -427,6 +433,8 @@ int ns_record_encode(unsigned table, const void *record, struct vs_buf *ret)
         (void)vs_fields_write(&w, kind->third, record);
     if (table == NS_T_STATE && format >= STATE_FORMAT_RUNS)
         (void)vs_fields_write(&w, state_run_fields, record);
+    if (table == NS_T_TRASH && format == TRASH_FORMAT_INDEXED)
+        (void)vs_fields_write(&w, trash_state_index_fields, record);
     return w.err;
 }
 
@@ -436,7 +444,8 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
     struct vs_rd r = vs_rd_init(bytes, len);
     uint8_t format = vs_rd_u8(&r);
     const bool has_runs =
-        table == NS_T_STATE && (format == STATE_FORMAT_RUNS || format == STATE_FORMAT_12);
+        table == NS_T_STATE && format >= STATE_FORMAT_RUNS && format <= STATE_FORMAT_13;
+    const bool has_index = table == NS_T_TRASH && format == TRASH_FORMAT_INDEXED;
 
     memset(record, 0, kind->size);
     if (len == 0 && kind->fields == released_fields)
@@ -445,7 +454,7 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         return -VS_ECORRUPT;
     if (table == NS_T_STATE && format == STATE_FORMAT_ACLS)
         ((struct ns_state *)record)->has_acls = true;
-    else if (table == NS_T_TRASH && format == TRASH_FORMAT_DIR_TIMES)
+    else if (has_index || (table == NS_T_TRASH && format == TRASH_FORMAT_DIR_TIMES))
         ((struct trash_state *)record)->classes.logs_dir_times = true;
     else if (!has_runs && format > NS_RECORD_FORMAT + (kind->more != NULL) + (kind->third != NULL))
         return -VS_ENEWER;
@@ -456,8 +465,11 @@ int ns_record_decode(unsigned table, const void *bytes, size_t len, void *record
         (void)vs_fields_read(&r, kind->third, record);
     if (has_runs) {
         (void)vs_fields_read(&r, state_run_fields, record);
-        ((struct ns_state *)record)->has_format_12 = format == STATE_FORMAT_12;
+        ((struct ns_state *)record)->has_format_12 = format >= STATE_FORMAT_12;
+        ((struct ns_state *)record)->has_format_13 = format >= STATE_FORMAT_13;
     }
+    if (has_index)
+        (void)vs_fields_read(&r, trash_state_index_fields, record);
     if (r.err == 0 && format != format_of(table, record))
         r.err = -VS_ECORRUPT;
     return r.err < 0 ? r.err : vs_rd_done(&r);

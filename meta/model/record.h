@@ -24,6 +24,7 @@ struct ns_state {
     bool encrypted;
     bool has_acls; /* an ACL was stored at some time, so older versions must refuse the library */
     bool has_format_12; /* likewise for an entry of that cluster format */
+    bool has_format_13; /* likewise; it implies `has_format_12` */
     uint64_t first_run; /* 0: there has been no run (meta/history/lineage.h) */
     uint64_t run;       /* the current one; 0 also between a salvage and the next RUN */
     uint64_t run_slot;  /* its last slot that is not a no-op */

@@ -129,7 +129,27 @@ void trash_state_seal_fields(struct vs_fields *f, void *record)
     field_bool(f, &s->seal.is_outdated);
 }
 
+void trash_state_index_fields(struct vs_fields *f, void *record)
+{
+    struct trash_state *s = record;
+
+    vs_field_u64(f, &s->indexed.end);
+    vs_field_u64(f, &s->indexed.complete_from);
+    ns_time_fields(f, &s->indexed.latest);
+}
+
 /* ---- items and counters ---- */
+
+uint64_t trash_complete_from(const struct trash_state *s)
+{
+    const uint64_t bounds[] = { s->indexed.complete_from, s->expire_from, s->classes.trim_from };
+    uint64_t from = 1;
+
+    for (size_t n = 0; n < sizeof(bounds) / sizeof(bounds[0]); n++)
+        if (bounds[n] > from)
+            from = bounds[n];
+    return from;
+}
 
 bool trash_is_item(const struct trash_record *t)
 {

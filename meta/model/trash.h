@@ -122,6 +122,13 @@ struct trash_loss {
     uint64_t library_bytes; /* before the first of them */
 };
 
+/* How far the log has its index (meta/model/trash_key.h). */
+struct trash_indexed {
+    uint64_t end;           /* All records before this seq have their keys; 0: there is no index. */
+    uint64_t complete_from; /* The log has every record from this seq up to `end`. */
+    struct ns_time latest;  /* No record before `end` has a later time. */
+};
+
 struct trash_state {
     uint32_t days; /* 0: off */
     uint64_t next_seq;
@@ -138,11 +145,17 @@ struct trash_state {
     uint32_t made[TRASH_MADE_SLOTS];            /* new files, by hour modulo TRASH_MADE_SLOTS */
     struct trash_seal seal;
     struct trash_classes classes;
+    struct trash_indexed indexed;
 };
 
 vs_fields_fn trash_record_fields, trash_inode_fields, trash_watch_fields, trash_state_fields;
 vs_fields_fn trash_record_cookie_fields, trash_state_seal_fields; /* of their second format */
+vs_fields_fn trash_state_index_fields;                            /* of its fifth format */
 void trash_losses_fields(struct vs_fields *f, struct trash_loss losses[TRASH_LOSS_SLOTS]);
+
+/* Return the seq from which no record is known to have left the log. Only the records themselves
+ * show a gap from `indexed.end` on. */
+uint64_t trash_complete_from(const struct trash_state *s);
 
 /* Say whether the record keeps a file or a version that users see in the trash. */
 bool trash_is_item(const struct trash_record *t);

@@ -29,6 +29,19 @@
 /* "records.7+1+20" is a page of the log with only the records 7, 8 and 28, as far as they exist. */
 #define TRASH_READ_RECORDS "records."
 
+/* These two are followed by bytes, not by text, and their numbers are little-endian. A *key* is its
+ * length u8 and the bytes of a struct trash_key.
+ *
+ * The first finds records by the index. Request: the lowest wanted seq u64; u8, 1 if only the first
+ * record is wanted; the key at which to resume, or an empty one; prefixes, each as a key. Response:
+ * seqs u64, and then 0; the number u8 of prefixes that are done; the key at which to resume the
+ * next one, or an empty one; trash_complete_from() u64, as it was afterwards. */
+#define TRASH_READ_INDEX "index."
+/* The second finds the first record from a time on. Request: seconds i64; nanoseconds u32; a seq
+ * u64 before which there is none. Response: its seq u64, or UINT64_MAX; u8, 1 if that is only the
+ * seq for the next request. */
+#define TRASH_READ_CUT   "cut."
+
 /* The last seal (fs/mount/trash/keeper/seal.h). The log does not show when a temporary name was
  * made, but its cookie does: cookies ascend, and whatever takes over a cookie from before the seal
  * is logged. Such a name is *sealed*, and has a history like an ordinary one. */

@@ -272,6 +272,8 @@ int ns_apply_entry(struct ns_apply *a, uint64_t slot, const struct ns_entry *e,
         tx.state.run_slot = slot;
     if (e->kind != NS_E_NOP && ns_shuts_out_release_1_2(&tx))
         tx.state.has_format_12 = true;
+    if (e->kind != NS_E_NOP && ns_trash_has_index(&tx))
+        tx.state.has_format_13 = true;
     a->fail = tx.fail < 0 ? tx.fail : apply_write(a, &tx, slot);
     if (a->fail == 0) {
         feed_note(a->feed, slot, e->client, a->batch);

@@ -100,6 +100,7 @@ void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_re
     ns_tx_store(tx, &key, t);
     count_small(tx, was, t);
     ns_trash_requeue(tx, s, was, t);
+    ns_trash_index(tx, s, was, t);
     if (!was_held || is_held)
         return;
     s->expire_from = t->seq < s->expire_from ? t->seq : s->expire_from;
@@ -459,6 +460,8 @@ int ns_trash_read(struct kv *kv, struct meta_req *r)
         err = read_records(kv, r);
     if (err == 1)
         err = ns_trash_read_queue(kv, r);
+    if (err == 1)
+        err = ns_trash_read_index(kv, r);
     if (err != 1)
         return err;
     return key_of(r, &key) ? kv_get(kv, key.b, key.len, &r->bytes) : -ENODATA;

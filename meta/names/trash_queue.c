@@ -211,11 +211,23 @@ static int adopt_item(void *arg, const uint8_t *key, size_t key_len, const uint8
     return ++a->seen == TRASH_SCAN_MAX;
 }
 
+/* Give the next records their standings. */
+static void adopt_records(struct ns_tx *tx, struct trash_state *s)
+{
+    const struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all);
+    const struct ns_key from = ns_key_u64(NS_T_TRASH_LOG, s->classes.adopt_from);
+    struct adoption adoption = { .tx = tx, .s = s };
+
+    (void)ns_tx_keep_error(tx,
+                           kv_scan(tx->kv, from.b, from.len, to.b, to.len, adopt_item, &adoption));
+    if (adoption.seen < TRASH_SCAN_MAX) /* Each held record has a flag now. */
+        s->classes.adopt_from = s->hold_from = 0;
+    ns_trash_store(tx, s);
+}
+
 int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_answer *a)
 {
-    struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all), from;
     struct trash_state s;
-    struct adoption adoption = { .tx = tx, .s = &s };
 
     if (!ns_trash_has_seals(tx) || e->count > TRASH_DAYS_MAX)
         return -EINVAL;
@@ -236,15 +248,13 @@ int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_
         s.classes.logs_dir_times = true;
         ns_trash_store(tx, &s);
     }
-    if (s.classes.adopt_from == 0)
-        return 0;
-    from = ns_key_u64(NS_T_TRASH_LOG, s.classes.adopt_from);
-    (void)ns_tx_keep_error(tx,
-                           kv_scan(tx->kv, from.b, from.len, to.b, to.len, adopt_item, &adoption));
-    a->first = adoption.seen == TRASH_SCAN_MAX;
-    if (a->first == 0) /* Each held record has a flag now. */
-        s.classes.adopt_from = s.hold_from = 0;
-    ns_trash_store(tx, &s);
+    if (s.classes.adopt_from != 0)
+        adopt_records(tx, &s);
+    a->first = s.classes.adopt_from != 0;
+    if (s.classes.adopt_from == 0 && s.classes.logs_dir_times && ns_trash_has_index(tx)) {
+        ns_trash_extend_index(tx, &s);
+        ns_trash_store(tx, &s);
+    }
     return 0;
 }
 

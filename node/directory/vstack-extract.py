@@ -894,7 +894,7 @@ class Metadata:
             self.report.problem(f"a list of names cannot be read, because {error}; give all disks")
             return
         self.pairs, self.time_ns = self.snapshot.pairs, self.snapshot.time_ns
-        require_format(self.pairs[b"A"][0], 5, "the metadata")
+        require_format(self.pairs[b"A"][0], 6, "the metadata")
         self.next_session, next_sequence = struct.unpack_from("<QQ", self.pairs[b"A"], 41)
         self.open_sessions = {session for session, _, _ in table(self.pairs, b"S")}
         reserved = (int.from_bytes(first, "big") for _, first, _ in table(self.pairs, b"Q"))

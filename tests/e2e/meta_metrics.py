@@ -36,7 +36,7 @@ CHECKED = {
 
 def post(port, path, body):
     c = http.client.HTTPConnection("127.0.0.1", port, timeout=HANG_S)
-    c.request("POST", path, body=body, headers={"VStack-Format": "12"})
+    c.request("POST", path, body=body, headers={"VStack-Format": "13"})
     status = c.getresponse().status
     c.close()
     return status

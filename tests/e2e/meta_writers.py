@@ -45,7 +45,7 @@ class Meta:
         """(negated status, body of the answer)"""
         frame = b"VSMQ" + struct.pack("<BBH", 1, op, flags) + self.cluster + body
         self.conn.request("POST", "/meta", body=frame + struct.pack("<I", crc32c(frame)),
-                          headers={"VStack-Format": "12"})
+                          headers={"VStack-Format": "13"})
         answer = self.conn.getresponse()
         data = answer.read()
         assert answer.status == 200, "%d: %s" % (answer.status, data)

@@ -45,7 +45,7 @@ def post(path, body):
     """(status, word of the error)"""
     c = http.client.HTTPConnection("127.0.0.1", PORT, timeout=HANG_S)
     try:
-        c.request("POST", path, body=body, headers={"VStack-Format": "12"})
+        c.request("POST", path, body=body, headers={"VStack-Format": "13"})
         a = c.getresponse()
         data = a.read()
         return a.status, json.loads(data)["code"] if a.status >= 400 else ""

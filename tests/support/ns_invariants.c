@@ -9,7 +9,7 @@
 #include "common/base/codec.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
-#include "meta/model/trash.h"
+#include "meta/model/trash_key.h"
 #include "tests/support/ns_fixture.h"
 
 #include <stdlib.h>
@@ -39,6 +39,9 @@ struct recount {
     uint64_t names, cookies;
     struct retention_ledger ledger; /* as recounted */
     uint64_t queue_keys, queued;
+    uint64_t index_keys, indexed; /* in the table, and among them those of a record */
+    uint64_t next_seq;            /* after the last record so far */
+    struct ns_time latest;        /* of the records so far */
 };
 
 static struct seen *recount_find(struct recount *c, uint64_t ino)
@@ -139,6 +142,44 @@ static void recount_standing(struct recount *c, const struct trash_record *t)
     vs_buf_close(&value);
 }
 
+static bool has_index_key(struct recount *c, const struct trash_key *key)
+{
+    struct ns_key stored = ns_key(NS_T_TRASH_INDEX);
+    struct vs_buf value = { 0 };
+    int r;
+
+    memcpy(stored.b + 1, key->b, key->len);
+    r = kv_get(c->f->kv, stored.b, 1u + key->len, &value);
+    vs_buf_close(&value);
+    c->indexed += r == 0;
+    return r == 0;
+}
+
+static void recount_index(struct recount *c, const struct trash_record *t)
+{
+    const struct trash_indexed *x = &c->trash.indexed;
+    const struct trash_key mark = trash_key_mark(t->time, t->seq);
+    const bool is_indexed = t->seq < x->end, has_mark = has_index_key(c, &mark);
+    struct trash_key keys[TRASH_KEYS_MAX];
+
+    for (size_t n = 0, count = trash_keys_of(t, keys); n < count; n++) {
+        bool is_repeated = false;
+
+        for (size_t k = 0; k < n; k++)
+            is_repeated |= memcmp(&keys[k], &keys[n], sizeof(keys[n])) == 0;
+        if (!is_repeated)
+            assert_true(has_index_key(c, &keys[n]) || !is_indexed);
+    }
+    if (!is_indexed)
+        return;
+    assert_false(has_mark && ns_time_before(t->time, c->latest));
+    assert_false(ns_time_before(x->latest, t->time));
+    assert_true(t->seq == c->next_seq || t->seq <= x->complete_from);
+    c->next_seq = t->seq + 1;
+    if (ns_time_before(c->latest, t->time))
+        c->latest = t->time;
+}
+
 static void recount_trash(struct recount *c, const uint8_t *value, size_t value_len)
 {
     struct trash_record t;
@@ -146,6 +187,7 @@ static void recount_trash(struct recount *c, const uint8_t *value, size_t value_
     assert_int_equal(ns_record_decode(NS_T_TRASH_LOG, value, value_len, &t), 0);
     trash_count(&c->trash, &t, -1);
     recount_standing(c, &t);
+    recount_index(c, &t);
     if ((t.flags & TRASH_F_KEPT) == 0)
         return;
     for (unsigned n = 0; n < (t.kind == TRASH_REWRITTEN ? 2 : 1); n++) {
@@ -175,6 +217,9 @@ static int recount_key(void *arg, const uint8_t *key, size_t key_len, const uint
         break;
     case NS_T_TRASH_QUEUE:
         c->queue_keys++;
+        break;
+    case NS_T_TRASH_INDEX:
+        c->index_keys++;
         break;
     case NS_T_ORPHAN:
         assert_non_null(s);
@@ -272,7 +317,7 @@ static void recount_check(struct recount *c, const struct seen *s)
 
 void nsf_check(struct nsf *f)
 {
-    struct recount c = { .f = f };
+    struct recount c = { .f = f, .next_seq = 1 };
     struct meta_stats s = nsf_stats(f);
 
     assert_int_equal(kv_scan(f->kv, "I", 1, "J", 1, recount_inode, &c), 0);
@@ -290,6 +335,7 @@ void nsf_check(struct nsf *f)
     assert_int_equal(s.released_waiting, c.state.released);
     assert_int_equal(c.trash.files | c.trash.bytes | c.trash.held_files | c.trash.held_bytes, 0);
     assert_int_equal(c.queue_keys, c.queued);
+    assert_int_equal(c.index_keys, c.indexed);
     assert_memory_equal(c.ledger.classes, c.trash.classes.ledger.classes, sizeof(c.ledger.classes));
     assert_memory_equal(&c.ledger.held, &c.trash.classes.ledger.held, sizeof(c.ledger.held));
     assert_int_equal(c.ledger.archived_bytes, c.trash.classes.ledger.archived_bytes);

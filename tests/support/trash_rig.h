@@ -43,7 +43,7 @@ static inline struct vs_json *trig_run(struct names_rig *r, struct trash_request
                                        const char *path)
 {
     struct vs_json *response = vs_json_object();
-    struct trash_index *index = trash_index_new(r->fs->meta, 0);
+    struct trash_index *index = trash_index_new(r->fs->meta);
     char why[VS_WHY_BYTES];
 
     snprintf(q.path, sizeof(q.path), "%s", path);

@@ -14,12 +14,12 @@
 
 static struct snapshot_env srig;
 
-/* Turn the trash on. `events_max` is for the index. */
-static inline struct names_rig *srig_start(void **state, size_t events_max)
+/* Turn the trash on. */
+static inline struct names_rig *srig_start(void **state)
 {
     struct names_rig *r = trig_start(state);
 
-    srig = (struct snapshot_env){ .fs = r->fs, .index = trash_index_new(r->fs->meta, events_max) };
+    srig = (struct snapshot_env){ .fs = r->fs, .index = trash_index_new(r->fs->meta) };
     return r;
 }
 

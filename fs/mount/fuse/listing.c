@@ -173,10 +173,10 @@ static int add_past_name(const struct snapshot_env *s, const struct point *p,
     struct trash_events events = { .wants_first = S_ISDIR(e->attr.mode) };
     char name[NS_NAME_BYTES_MAX + 1];
     struct listing_record file;
-    int r = trash_index_find(s->index, TRASH_BY_INODE, wanted.ino, 0, p->cut, &events);
+    int r = trash_index_find(s->index, TRASH_BY_INODE, wanted.ino, NULL, p->cut, &events);
 
     if (r == 0 && events.count == 0 && S_ISDIR(e->attr.mode)) /* Its names change its time. */
-        r = trash_index_find(s->index, TRASH_BY_DIR, wanted.ino, 0, p->cut, &events);
+        r = trash_index_find(s->index, TRASH_BY_DIR, wanted.ino, NULL, p->cut, &events);
     free(events.v);
     if (r < 0)
         return r;

@@ -266,7 +266,7 @@ static int ops_begin(struct vsfs *fs, const char *opts)
     if (r == 0)
         r = fuse_pools_start();
     if (r == 0)
-        r = fuse_snapshots_start(fs, FUSE_INDEX_FIRST_NS, FUSE_INDEX_PAUSE_NS);
+        r = fuse_snapshots_start(fs);
     fuse_views_start(fs);
     if (r == 0)
         r = fuse_inflight_start(fs);

@@ -1,7 +1,6 @@
 /* snapshot: answers the calls on snapshots. Their nodes have no state, so lookups are not counted.
  */
 #include "fs/mount/fuse/snapshot.h"
-#include "common/os/worker.h"
 #include "fs/mount/fuse/view.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/xattrs.h"
@@ -14,31 +13,15 @@
 #define GROUPS_MAX      1024 /* further groups of the caller are ignored */
 
 static struct snapshot_env snapshots;
-static struct vs_worker indexer;
 
-static void indexer_run(struct vs_worker *w)
+int fuse_snapshots_start(struct vsfs *fs)
 {
-    struct trash_window window;
-
-    (void)w;
-    /* An index that nobody has used stays empty. The next user gets the error. */
-    if (trash_index_end(snapshots.index) > 1)
-        (void)trash_index_update(snapshots.index, &window);
-}
-
-int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns)
-{
-    snapshots = (struct snapshot_env){ .fs = fs, .index = trash_index_new(fs->meta, 0) };
-    if (snapshots.index == NULL)
-        return -ENOMEM;
-    vs_worker_start(&indexer, "vs-trash-index", first_ns, pause_ns, indexer_run);
-    return 0;
+    snapshots = (struct snapshot_env){ .fs = fs, .index = trash_index_new(fs->meta) };
+    return snapshots.index != NULL ? 0 : -ENOMEM;
 }
 
 void fuse_snapshots_stop(void)
 {
-    vs_worker_stop(&indexer);
-    indexer = (struct vs_worker){ 0 }; /* for the next session */
     trash_index_free(snapshots.index);
     snapshots.index = NULL;
 }

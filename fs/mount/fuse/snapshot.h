@@ -8,15 +8,10 @@
 #include "fs/mount/fuse/reply.h"
 #include "fs/mount/trash/snapshot/snapshot.h"
 
-/* The first call reads the log of the trash, so they stay out of the pools of players and status.
- */
+/* A call may read many records, so they stay out of the pools of players and status. */
 #define FUSE_POOL_SNAPSHOTS FUSE_POOL_REPORTS
 
-/* From its first use on, the index follows the log in the background. It is updated in `first_ns`,
- * and then `pause_ns` after each update. */
-#define FUSE_INDEX_FIRST_NS (60 * VS_NS_PER_S)
-#define FUSE_INDEX_PAUSE_NS (600 * VS_NS_PER_S)
-int fuse_snapshots_start(struct vsfs *fs, int64_t first_ns, int64_t pause_ns);
+int fuse_snapshots_start(struct vsfs *fs);
 void fuse_snapshots_stop(void); /* after fuse_wait_all() */
 const struct snapshot_env *fuse_snapshots(void);
 

@@ -68,7 +68,7 @@ static const struct inner_dir *dir_find(struct confinement *c, uint64_t ino, uns
 static bool note_arrivals(struct confinement *c, struct inner_dir *d, unsigned depth)
 {
     struct trash_events events = { 0 };
-    const int r = trash_index_find(c->p->index, TRASH_BY_INODE, d->ino, 0, 0, &events);
+    const int r = trash_index_find(c->p->index, TRASH_BY_INODE, d->ino, NULL, 0, &events);
 
     for (size_t n = 0; r == 0 && n < events.count; n++) {
         const struct trash_event *e = &events.v[n];

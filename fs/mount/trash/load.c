@@ -4,6 +4,7 @@
  * and to restored versions, whose records the next round reads. */
 #include "common/base/array.h"
 #include "fs/mount/trash/selection.h"
+#include "fs/mount/trash/snapshot/point.h"
 #include "meta/model/record.h"
 #include <stdlib.h>
 #include <string.h>
@@ -13,32 +14,10 @@
 struct loading {
     struct selection s;
     void *known_dirs; /* an inode set */
+    void *begun;      /* an inode set: those of this round whose first record was seen */
     uint8_t *texts;   /* free memory for the next records */
     size_t texts_left;
 };
-
-/* ---- the cut of an undo ---- */
-
-static int stop_at_time(struct trash_scan *scan, const struct trash_record *t)
-{
-    struct plan *p = scan->arg;
-
-    if (ns_time_before(t->time, (struct ns_time){ p->q->since_s, p->q->since_ns }))
-        return 0;
-    p->cut = t->seq;
-    return 1;
-}
-
-/* As for a snapshot, it is the first record from that time on. The index has only seconds. */
-static int cut_find(struct plan *p)
-{
-    struct trash_scan scan = { .from = trash_index_cut(p->index, p->q->since_s),
-                               .to = p->state.next_seq,
-                               .arg = p };
-
-    p->cut = p->state.next_seq;
-    return trash_log_scan(p->fs->meta, &scan, stop_at_time);
-}
 
 /* ---- loading ---- */
 
@@ -68,58 +47,34 @@ static int take_if_held(struct trash_scan *scan, const struct trash_record *t)
     return trash_hold_of(&l->s.p->state, t) != TRASH_HOLD_NONE ? record_take(scan, t) : 0;
 }
 
+/* A listing needs a new name only if it brings back a removed one. */
 static int take_if_new(struct trash_scan *scan, const struct trash_record *t)
 {
-    const struct loading *l = scan->arg;
+    struct loading *l = scan->arg;
+    int is_first = 0;
 
-    return inode_set_has(&l->s.new_inodes, t->ino) ? record_take(scan, t) : 0;
-}
-
-static uint64_t next_selected(const struct trash_scan *scan, uint64_t seq)
-{
-    const struct selection *s = &((const struct loading *)scan->arg)->s;
-    size_t low = 0, high = s->seq_count;
-
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-
-        if (s->seqs[middle] < seq)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low < s->seq_count ? s->seqs[low] : scan->to;
-}
-
-static int compare_seqs(const void *a, const void *b)
-{
-    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-    return (x > y) - (x < y);
+    if (!inode_set_has(&l->s.new_inodes, t->ino))
+        return 0;
+    if (l->s.p->q->verb == TRASH_LIST)
+        is_first = inode_set_add(&l->begun, t->ino);
+    if (is_first < 0)
+        return is_first;
+    return is_first && t->kind == TRASH_ADDED ? 0 : record_take(scan, t);
 }
 
 static int compare_records(const void *a, const void *b)
 {
     const struct trash_record *x = a, *y = b;
 
-    return compare_seqs(&x->seq, &y->seq);
+    return (x->seq > y->seq) - (x->seq < y->seq);
 }
 
 static int load_new_inodes(struct loading *l)
 {
-    struct selection *s = &l->s;
-    struct trash_scan unindexed = { .to = s->indexed_from, .arg = l };
-    struct trash_scan indexed = { .to = s->p->state.next_seq,
-                                  .arg = l,
-                                  .next_wanted = next_selected };
-    int r = trash_log_scan(s->p->fs->meta, &unindexed, take_if_new);
+    const int r = trash_lookup_visit(&l->s.new_records, take_if_new, l);
 
-    if (r == 0 && s->seq_count > 0) {
-        qsort(s->seqs, s->seq_count, sizeof(*s->seqs), compare_seqs);
-        r = trash_log_scan(s->p->fs->meta, &indexed, record_take);
-    }
-    inode_set_clear(&s->new_inodes);
-    s->seq_count = 0;
+    selection_end_round(&l->s);
+    inode_set_clear(&l->begun);
     return r;
 }
 
@@ -154,7 +109,7 @@ static int load_selection(struct loading *l)
     struct plan *p = l->s.p;
     int r = 0;
 
-    while (r == 0 && (l->s.seq_count > 0 || l->s.new_inodes != NULL)) {
+    while (r == 0 && l->s.new_inodes != NULL) {
         const size_t first = p->record_count;
 
         r = load_new_inodes(l);
@@ -169,28 +124,34 @@ static int load_selection(struct loading *l)
 static int load_all_held(struct loading *l)
 {
     struct plan *p = l->s.p;
-    struct trash_scan scan = { .arg = l };
-    const int r = trash_state_read(p->fs->meta, &p->state);
+    struct trash_lookup held;
+    int r;
 
-    scan.to = p->state.next_seq;
-    return r < 0 ? r : trash_log_scan(p->fs->meta, &scan, take_if_held);
+    trash_lookup_init(&held, p->fs->meta, &p->state, 0);
+    r = trash_lookup_add(&held, trash_key_held());
+    if (r == 0)
+        r = trash_lookup_visit(&held, take_if_held, l);
+    trash_lookup_close(&held);
+    return r;
 }
 
 int plan_load(struct plan *p)
 {
     const bool is_plain_undo = p->q->verb == TRASH_UNDO && !p->undoes_damage;
-    struct trash_window window = { .indexed_from = 0 };
+    const struct ns_time since = { p->q->since_s, p->q->since_ns };
+    struct trash_window window;
     struct loading l = { .s.p = p };
-    int r;
+    int r = trash_index_update(p->index, &window);
 
+    if (r < 0)
+        return r;
+    p->state = window.state;
+    p->oldest_snapshot_seq = point_oldest_seq(&window);
     if (p->q->verb == TRASH_RELEASE && p->path_len == 0)
         return load_all_held(&l);
-    r = trash_index_update(p->index, &window);
-    p->state = window.state;
-    p->oldest_snapshot_seq = window.complete_from;
-    l.s.indexed_from = window.indexed_from;
-    if (r == 0 && p->q->verb == TRASH_UNDO)
-        r = cut_find(p);
+    selection_init(&l.s, p);
+    if (p->q->verb == TRASH_UNDO) /* As for a snapshot, it is the first record from that time on. */
+        r = trash_index_cut(p->index, &window, since, &p->cut);
     if (r == 0)
         r = is_plain_undo ? selection_add_changes(&l.s) : selection_add_losses(&l.s);
     if (r == 0)

@@ -1,4 +1,4 @@
-/* selection_losses: selects for every command but a plain undo, from the index's chains of the
+/* selection_losses: selects for every command but a plain undo, from the losses in the
  * folders that may have had the files of PATH. */
 #include "common/base/file_kind.h"
 #include "fs/mount/trash/selection.h"
@@ -10,18 +10,20 @@ struct losses {
     bool names_video;
     uint32_t last_part; /* hash of the name in PATH */
     void *video_dirs;   /* an inode set: where a video has had that name */
+    struct trash_lookup in_video_dirs;
 };
 
 /* A video returns with the sidecars that were deleted beside it. */
-static int select_sibling(void *arg, const struct trash_event *e)
+static int select_sibling(void *arg, const struct trash_event *e, const struct trash_path *path)
 {
     struct losses *l = arg;
     const bool is_sibling = e->kind == TRASH_REMOVED && inode_set_has(&l->video_dirs, e->dir);
 
+    (void)path;
     return is_sibling ? selection_add(l->s, e->ino) : 0;
 }
 
-static int select_loss(void *arg, const struct trash_event *e)
+static int select_loss(void *arg, const struct trash_event *e, const struct trash_path *path)
 {
     struct losses *l = arg;
     const bool loses_name = e->links < 0 && !e->is_dir;
@@ -30,23 +32,32 @@ static int select_loss(void *arg, const struct trash_event *e)
 
     if (e->kind != TRASH_REMOVED && e->kind != TRASH_REWRITTEN && !is_former_name)
         return 0;
-    if (!folders_cover(&l->folders, e->path))
+    if (!folders_cover(&l->folders, path))
         return 0;
     r = selection_add(l->s, e->ino);
     if (r == 0 && l->names_video && loses_name && e->name == l->last_part)
         r = inode_set_add(&l->video_dirs, e->dir);
-    return r > 0 ? selection_each_found(l->s, TRASH_BY_DIR, e->dir, select_sibling, l) : r;
+    return r > 0 ? trash_lookup_add(&l->in_video_dirs, trash_key_dir(e->dir)) : r;
 }
 
 static int select_in_folders(struct losses *l)
 {
-    int r;
+    struct plan *p = l->s->p;
+    struct trash_lookup losses;
+    int r = 0;
 
-    if (folders_cover(&l->folders, 0))
-        return selection_each_event(l->s, 0, select_loss, l);
-    r = selection_each_unindexed(l->s, 0, select_loss, l);
-    for (size_t n = 0; r == 0 && n < l->folders.count; n++)
-        r = selection_each_found(l->s, TRASH_BY_FOLDER, l->folders.v[n], select_loss, l);
+    trash_lookup_init(&losses, p->fs->meta, &p->state, 0);
+    trash_lookup_init(&l->in_video_dirs, p->fs->meta, &p->state, 0);
+    if (folders_cover_all(&l->folders)) /* A rewrite without a path has no such key. */
+        trash_lookup_add_all(&losses);
+    else
+        r = folders_look_up(&l->folders, TRASH_BY_LOSS, &losses);
+    if (r == 0)
+        r = selection_each_event(l->s, &losses, select_loss, l);
+    if (r == 0 && l->video_dirs != NULL)
+        r = selection_each_event(l->s, &l->in_video_dirs, select_sibling, l);
+    trash_lookup_close(&l->in_video_dirs);
+    trash_lookup_close(&losses);
     return r;
 }
 
@@ -71,8 +82,6 @@ int selection_add_losses(struct selection *s)
         r = selection_add(s, file.ino);
     if (r == 0)
         r = select_in_folders(&l);
-    if (r == 0 && l.video_dirs != NULL)
-        r = selection_each_unindexed(s, 0, select_sibling, &l);
     inode_set_clear(&l.video_dirs);
     return r;
 }

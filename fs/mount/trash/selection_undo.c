@@ -18,10 +18,11 @@ struct changes {
     struct scope scope;
     void *parts; /* an inode set of the hashes of the names in PATH */
     struct trash_events names;
-    bool has_nameless;
-    void *present; /* an inode set: what has a name in the scope now */
+    struct trash_lookup near; /* the changes since the cut that may be in the scope */
+    void *present;            /* an inode set: what has a name in the scope now */
     uint64_t *unlisted;
     size_t unlisted_count, unlisted_cap;
+    int error; /* of a lookup during a listing */
 };
 
 /* ---- the scope ---- */
@@ -32,17 +33,28 @@ static uint32_t hash_of(struct scope *scope, const char *text, size_t len)
 }
 
 /* This spares the scope the directories of all other folders. An unknown path passes. */
-static bool is_near(const struct changes *c, const struct trash_event *e)
+static bool is_near(const struct changes *c, const struct trash_path *path)
 {
-    return folders_cover(&c->folders, e->path) || folders_lead_through(&c->folders, e->path);
+    return folders_cover(&c->folders, path) || folders_lead_through(&c->folders, path);
 }
 
-static int note_name(void *arg, const struct trash_event *e)
+static int look_up_near(struct changes *c)
+{
+    static const enum trash_key_kind kinds[] = { TRASH_BY_GAIN, TRASH_BY_LOSS, TRASH_BY_MOVE };
+    int r = 0;
+
+    if (folders_cover_all(&c->folders))
+        trash_lookup_add_all(&c->near);
+    for (size_t n = 0; r == 0 && n < sizeof(kinds) / sizeof(kinds[0]); n++)
+        r = folders_look_up_near(&c->folders, kinds[n], &c->near);
+    return r;
+}
+
+static int note_name(void *arg, const struct trash_event *e, const struct trash_path *path)
 {
     struct changes *c = arg;
 
-    c->has_nameless = c->has_nameless || e->links == 0;
-    if (e->links == 0 || !is_near(c, e))
+    if (e->links == 0 || !is_near(c, path))
         return 0;
     if (!e->is_dir && !inode_set_has(&c->parts, e->name))
         return 0;
@@ -63,7 +75,9 @@ static int find_scope(struct changes *c)
         r = inode_set_add(&c->parts, trash_index_name(p->index, p->q->path + at, len));
     }
     if (r >= 0)
-        r = selection_each_event(c->s, p->cut, note_name, c);
+        r = look_up_near(c);
+    if (r >= 0)
+        r = selection_each_event(c->s, &c->near, note_name, c);
     names = plan_alloc(p, (c->names.count + 1) * sizeof(*names));
     if (r < 0 || names == NULL)
         return r < 0 ? r : -ENOMEM;
@@ -77,10 +91,13 @@ static int find_scope(struct changes *c)
 
 static int note_present(struct changes *c, uint64_t ino, bool may_be_dir)
 {
-    const int r = inode_set_add(&c->present, ino);
+    int r = inode_set_add(&c->present, ino);
 
-    if (r <= 0 || !may_be_dir)
-        return r < 0 ? r : 0;
+    if (r <= 0)
+        return r;
+    r = trash_lookup_add(&c->near, trash_key_inode(ino));
+    if (r < 0 || !may_be_dir)
+        return r;
     if (vs_array_room(c->unlisted, c->unlisted_count, c->unlisted_cap) < 0)
         return -ENOMEM;
     c->unlisted[c->unlisted_count++] = ino;
@@ -89,9 +106,12 @@ static int note_present(struct changes *c, uint64_t ino, bool may_be_dir)
 
 static int note_listed(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
 {
+    struct changes *c = arg;
+
     (void)fs;
     (void)dir;
-    return note_present(arg, e->attr.ino, S_ISDIR(e->attr.mode));
+    c->error = note_present(c, e->attr.ino, S_ISDIR(e->attr.mode));
+    return c->error;
 }
 
 static int list_scope(struct changes *c)
@@ -112,18 +132,19 @@ static int list_scope(struct changes *c)
         const uint64_t dir = c->unlisted[--c->unlisted_count];
 
         (void)plan_check(p, vsfs_each_name(p->fs, dir, false, note_listed, c));
-        r = p->list.error;
+        r = c->error < 0 ? c->error : p->list.error;
     }
     return r;
 }
 
 /* ---- its changes ---- */
 
-static bool may_matter(struct changes *c, const struct trash_event *e)
+static bool may_matter(struct changes *c, const struct trash_event *e,
+                       const struct trash_path *path)
 {
     if (e->links == 0)
-        return inode_set_has(&c->present, e->ino) || folders_cover(&c->folders, e->path);
-    if (!is_near(c, e))
+        return inode_set_has(&c->present, e->ino) || folders_cover(&c->folders, path);
+    if (!is_near(c, path))
         return false;
     /* The way to PATH leads through the directories that have had its names. */
     if (e->is_dir && inode_set_has(&c->parts, e->name))
@@ -133,23 +154,26 @@ static bool may_matter(struct changes *c, const struct trash_event *e)
     return scope_has_name(&c->scope, e->dir, e->name);
 }
 
-static int select_change(void *arg, const struct trash_event *e)
+static int select_change(void *arg, const struct trash_event *e, const struct trash_path *path)
 {
     struct changes *c = arg;
 
-    return may_matter(c, e) ? selection_add(c->s, e->ino) : 0;
+    return may_matter(c, e, path) ? selection_add(c->s, e->ino) : 0;
 }
 
 int selection_add_changes(struct selection *s)
 {
     struct plan *p = s->p;
     struct changes c = { .s = s };
-    int r = find_scope(&c);
+    int r;
 
-    if (r == 0 && c.has_nameless && !c.scope.is_whole)
+    trash_lookup_init(&c.near, p->fs->meta, &p->state, p->cut);
+    r = find_scope(&c);
+    if (r == 0 && p->cut < p->state.next_seq && !folders_cover_all(&c.folders))
         r = list_scope(&c);
     if (r == 0)
-        r = selection_each_event(s, p->cut, select_change, &c);
+        r = selection_each_event(s, &c.near, select_change, &c);
+    trash_lookup_close(&c.near);
     scope_close(&c.scope);
     inode_set_clear(&c.parts);
     inode_set_clear(&c.present);

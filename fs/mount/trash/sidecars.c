@@ -94,8 +94,8 @@ static bool has_lost_name(struct plan *p, uint64_t ino, const struct trash_place
     struct trash_events events = { 0 };
     bool has_lost = false;
 
-    (void)plan_check(p, trash_index_find(p->index, TRASH_BY_INODE, ino, 0, p->cut, &events));
-    for (size_t n = 0; n < events.count; n++)
+    (void)plan_check(p, trash_index_find(p->index, TRASH_BY_INODE, ino, NULL, 0, &events));
+    for (size_t n = events.count; n-- > 0 && events.v[n].seq >= p->cut;)
         has_lost |= events.v[n].links < 0 && events.v[n].dir == at->dir && events.v[n].name == name;
     free(events.v);
     return has_lost;

@@ -32,7 +32,7 @@ static int read_history(struct walk *w, uint64_t ino, struct ns_attr *ret)
         if (r == 0)
             r = trash_index_update(w->p->index, &window);
         if (r == 0)
-            r = trash_index_find(w->p->index, TRASH_BY_INODE, ino, 0, 0, &w->events);
+            r = trash_index_find(w->p->index, TRASH_BY_INODE, ino, NULL, 0, &w->events);
         if (w->events.count == 0 || w->events.v[w->events.count - 1].seq < known)
             break;
     }

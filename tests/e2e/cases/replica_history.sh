@@ -33,7 +33,7 @@ is_refused() {
     for route in videos nodes/all changes; do
         equal "/$route of replica $1" "$(curl -s "$(url_of "$1")/$route" | jq -r .code)" other-history
     done
-    equal "/meta of replica $1" "$(curl -s -H 'VStack-Format: 12' -d x "$(url_of "$1")/meta" | jq -r .code)" other-history
+    equal "/meta of replica $1" "$(curl -s -H 'VStack-Format: 13' -d x "$(url_of "$1")/meta" | jq -r .code)" other-history
     await "$PATIENCE_S" status_is .cause replica_history
     vs_status .advice | finds "replica $1 is refused.*vstackfs recover.*--replace-meta $1" || fail "advice: $(vs_status .advice)"
     grep -q 'another history.*replace it.*vstackfs recover' "$DATA/log/meta-$1.log" || fail "replica $1 has logged no cause"
@@ -64,7 +64,7 @@ cl_kill9_all
     --cluster "$(jq -r .cluster "$DATA/cluster.json")" --peers "1=$(url_of 1),2=$(url_of 2),3=$(url_of 3)" >"$WORK/alone" 2>&1 &
 alone=$!
 await "$PATIENCE_S" grep -q ready "$WORK/alone"
-equal "/meta without the others" "$(curl -s -H 'VStack-Format: 12' -d x "$(url_of 2)/meta" | jq -r .code)" starting
+equal "/meta without the others" "$(curl -s -H 'VStack-Format: 13' -d x "$(url_of 2)/meta" | jq -r .code)" starting
 kill $alone
 wait $alone
 cl_up

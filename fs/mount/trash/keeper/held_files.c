@@ -2,17 +2,14 @@
 #include "fs/mount/trash/keeper/held_files.h"
 #include "common/base/array.h"
 #include "common/base/err.h"
-#include "meta/client/trash_read.h"
+#include "meta/client/trash_index.h"
 #include <stdlib.h>
 #include <string.h>
-
-#define LOOK_BACK_RECORDS 4096 /* at first; it grows fourfold */
 
 struct update {
     struct held_files *list;
     const struct trash_state *state;
-    size_t known;       /* So many of the list are from before this scan, and sorted. */
-    uint64_t first_new; /* All records from this one on are read. */
+    size_t known; /* So many of the list are from before this scan, and sorted. */
     bool rereads_ages;
 };
 
@@ -109,16 +106,6 @@ static int record_visit(struct trash_scan *scan, const struct trash_record *t)
     return r;
 }
 
-static uint64_t next_known_or_new(const struct trash_scan *scan, uint64_t seq)
-{
-    const struct update *u = scan->arg;
-    const size_t n = position_of(u->list, u->known, seq);
-
-    if (seq >= u->first_new)
-        return seq;
-    return n < u->known && u->list->v[n]->seq < u->first_new ? u->list->v[n]->seq : u->first_new;
-}
-
 static int compare_seqs(const void *a, const void *b)
 {
     const struct trash_held *x = *(struct trash_held *const *)a,
@@ -129,15 +116,17 @@ static int compare_seqs(const void *a, const void *b)
 
 static int scan_log(struct update *u)
 {
-    struct trash_scan scan = { .to = u->state->next_seq,
-                               .arg = u,
-                               .next_wanted = next_known_or_new };
     struct held_files *l = u->list;
+    struct trash_lookup held;
     size_t kept = 0;
     int r;
 
     u->known = l->count;
-    r = trash_log_scan(l->fs->meta, &scan, record_visit);
+    trash_lookup_init(&held, l->fs->meta, u->state, 0);
+    r = trash_lookup_add(&held, trash_key_held());
+    if (r == 0)
+        r = trash_lookup_visit(&held, record_visit, u);
+    trash_lookup_close(&held);
     for (size_t n = 0; n < l->count; n++) {
         struct held_file *f = held_file_at(l, n);
 
@@ -163,15 +152,8 @@ int held_files_update(struct held_files *l, const struct trash_state *s)
         held_files_clear(l);
     /* With a release, another mount may have marked some as expected. */
     u.rereads_ages = s->held_files < l->state.held_files;
-    u.first_new = l->count > 0 ? l->state.next_seq : s->next_seq;
     if (s->held_files > 0)
         r = scan_log(&u);
-    /* A hold also covers earlier records. */
-    for (uint64_t back = LOOK_BACK_RECORDS; r == 0 && l->count < s->held_files && u.first_new > 0;
-         back *= 4) {
-        u.first_new = u.first_new > back ? u.first_new - back : 0;
-        r = scan_log(&u);
-    }
     l->state = *s;
     return r;
 }

@@ -1,9 +1,8 @@
 /* held_files: a mount's list of the held records of the trash, and what has become of their
  * content.
  *
- * Happy path: an update reads the records that it knows, and the new end of the log. Only if that
- * does not give the number of held files does it read further back. Failure: content counts as lost
- * unless there is evidence to the contrary.
+ * Happy path: an update reads the records that the index of the log has as held. Failure: content
+ * counts as lost unless there is evidence to the contrary.
  *
  * Threads: one at a time; the functions block. */
 #ifndef VS_FS_MOUNT_TRASH_KEEPER_HELD_FILES_H

@@ -2,13 +2,13 @@
 #include "fs/mount/trash/keeper/trash_expiry.h"
 #include "common/base/err.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
-#include "meta/client/trash_index.h"
 #include "meta/client/trash_read.h"
 #include "meta/model/trash_op.h"
 #include <stdlib.h>
 
-#define REPORT_STEP_S 600 /* of running time, while the library is being changed */
-#define ROUNDING_S    5   /* The witness counts whole seconds, and may lag by a few. */
+#define REPORT_STEP_S 600        /* of running time, while the library is being changed */
+#define ROUNDING_S    5          /* The witness counts whole seconds, and may lag by a few. */
+#define LOG_RECORDS   (2u << 20) /* A longer log is trimmed. */
 
 void trash_expiry_init(struct trash_expiry *x, struct vsfs *fs, const _Atomic bool *is_stopping)
 {
@@ -130,20 +130,19 @@ static int64_t history_needed_s(struct vsfs *fs)
     return alarm.files > 0 ? alarm.since_s : INT64_MAX;
 }
 
-/* Cameras make more records in a year than an index holds. A rename takes two of its events. */
+/* Cameras make more records in a year than the metadata's disk and its snapshots should hold. */
 static void trim_log(struct trash_expiry *x, const struct trash_state *s, int64_t history_s)
 {
-    const uint64_t records_max = trash_index_capacity() / 2;
     const uint64_t first =
         s->classes.trim_from > s->expire_from ? s->classes.trim_from : s->expire_from;
     const int64_t week_ago_s = s->classes.witness.trusted.wall_s - RETENTION_WEEK_S;
     struct ns_answer answer;
 
-    if (s->next_seq - first <= records_max || week_ago_s < 0)
+    if (s->next_seq - first <= LOG_RECORDS || week_ago_s < 0)
         return;
     do {
         struct ns_entry e =
-            trash_op_trim(records_max, history_s < week_ago_s ? history_s : week_ago_s);
+            trash_op_trim(LOG_RECORDS, history_s < week_ago_s ? history_s : week_ago_s);
 
         if (meta_change(x->fs->meta, x->fs->clock, &e, &answer) < 0)
             return;

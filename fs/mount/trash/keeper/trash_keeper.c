@@ -3,6 +3,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/base/log.h"
 #include "common/os/min_timeout.h"
 #include "common/os/worker.h"
 #include "fs/mount/trash/keeper/examiner.h"
@@ -51,6 +52,7 @@ struct trash_keeper {
     struct yield_debt reserve_debt; /* It stops the purges for the reserve, and raises no alarm. */
     int64_t expiry_s;               /* of the next look for expired files, by vs_uptime_s() */
     bool is_settling;               /* space of purged files may still arrive */
+    bool is_indexing;               /* the last round has left records without their keys */
     uint64_t last_query;
     struct trash_yield yield;
     struct trash_expiry expiry;
@@ -419,14 +421,31 @@ static void keeper_tend(struct trash_keeper *k, struct trash_state *s)
     keeper_keep_reserve(k, s);
 }
 
+/* Each round indexes a part of an older log, so that neither the mount nor a write waits for all.
+ */
+static void keeper_continue_index(struct trash_keeper *k, const struct trash_state *s)
+{
+    const bool is_indexing = s->indexed.end < s->next_seq;
+
+    if (is_indexing && !k->is_indexing)
+        vs_info("trash: its log is being indexed -> commands and snapshots are slower until then");
+    if (!is_indexing && k->is_indexing)
+        vs_info("trash: its log is indexed");
+    k->is_indexing = is_indexing;
+    if (is_indexing)
+        schedule(k, 0);
+}
+
 static void keeper_round(struct trash_keeper *k, bool is_refused)
 {
     struct trash_state s;
-    bool is_used, has_freed, is_expiry_due;
+    bool is_upgraded = false, is_used, has_freed, is_expiry_due;
 
     if (k->is_started && id_fence_is_open(k->fs->fence))
-        (void)trash_setup_upgrade(k->fs, false);
+        is_upgraded = trash_setup_upgrade(k->fs, false) == 0;
     is_used = trash_state_read(k->fs->meta, &s) == 0;
+    if (is_upgraded && is_used)
+        keeper_continue_index(k, &s);
     if (is_used)
         k->is_unused = s.days == 0 && s.files == 0;
     is_used = is_used && s.classes.is_on && s.next_seq > 1 && id_fence_is_open(k->fs->fence);

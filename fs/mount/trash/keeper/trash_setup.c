@@ -3,6 +3,7 @@
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/trash/keeper/trash_room.h"
 #include "meta/client/trash_read.h"
 #include "meta/model/trash_op.h"
@@ -26,7 +27,7 @@ int trash_setup_upgrade(struct vsfs *fs, bool is_retention_chosen)
     struct trash_state s;
     int r = trash_state_read(fs->meta, &s);
 
-    if (r < 0 || s.next_seq == 0 || (s.classes.logs_dir_times && s.classes.adopt_from == 0))
+    if (r < 0 || s.indexed.end == s.next_seq) /* Only an upgraded trash has an index. */
         return r;
     do
         r = change(fs, trash_op_upgrade(days), &answer);
@@ -102,6 +103,7 @@ int trash_setup_redate(struct vsfs *fs, bool is_confirmed)
     r = change(fs, trash_op_redate(is_confirmed), &answer);
     while (r == 0 && trash_has_more(&answer))
         r = change(fs, trash_op_redate(false), &answer);
+    trash_keeper_wake(fs->trash); /* It indexes the log again. */
     if (r == 0)
         vs_info("trash: the clock was ahead -> the changes of that time get the last right time");
     return r;

@@ -212,7 +212,6 @@ static int has_existed(struct rewind *w, const char *text, const struct name *n)
 static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *only,
                         const struct snapshot_listing *live, struct snapshot_listing *ret)
 {
-    const uint32_t hash = only != NULL ? trash_index_name(s->index, only, strlen(only)) : 0;
     VS_AUTO_FREE struct past_name *changed = NULL;
     struct trash_events events = { 0 };
     size_t changed_count = 0;
@@ -221,7 +220,7 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
 
     if (r == 0)
         r = trash_index_find(s->index, only != NULL ? TRASH_BY_NAME : TRASH_BY_DIR,
-                             snapshot_ino(dir), hash, w.point.cut, &events);
+                             snapshot_ino(dir), only, w.point.cut, &events);
     if (r == 0 && events.count > 0) {
         changed = calloc(events.count, sizeof(*changed));
         r = changed != NULL ? 0 : -ENOMEM;

@@ -12,8 +12,9 @@
 #define MINUTE_S         60
 #define HOUR_S           3600
 /* Above the inode, a node id has the low bits of the minutes since 1970, or of a seq. They cover
- * more than the longest retention, and more than the index. */
+ * more than the longest retention, and twice the seqs that name a point. */
 #define NUMBER_MASK      ((UINT64_C(1) << 23) - 1)
+#define SEQS_MAX         (NUMBER_MASK / 2)
 #define KIND_MASK        (UINT64_C(7) << 61)
 #define KIND_CHANGE      SNAPSHOT_NODE_FIRST
 #define KIND_MINUTE      SNAPSHOT_NODE_TOP
@@ -56,29 +57,39 @@ static uint64_t number_complete(uint64_t low, uint64_t max)
     return max - ((max - low) & NUMBER_MASK);
 }
 
-static bool point_find(const struct snapshot_env *s, const struct trash_window *w, uint64_t node,
-                       struct point *ret)
+uint64_t point_oldest_seq(const struct trash_window *w)
+{
+    const uint64_t end = w->state.next_seq;
+
+    return end > w->complete_from + SEQS_MAX ? end - SEQS_MAX : w->complete_from;
+}
+
+/* -ESTALE: there is no such point. */
+static int point_find(const struct snapshot_env *s, const struct trash_window *w, uint64_t node,
+                      struct point *ret)
 {
     const uint64_t number = node >> SNAPSHOT_INO_BITS & NUMBER_MASK, end = w->state.next_seq;
-    const bool is_minute = (node & KIND_MASK) == KIND_MINUTE;
+    const uint64_t latest = (uint64_t)(vsfs_now(s->fs).s + CLOCK_STEP_MAX_S) / MINUTE_S;
+    int r;
 
     *ret = (struct point){ .id = node - snapshot_ino(node), .time_s = INT64_MAX };
-    if (!is_minute) {
+    if (w->state.days == 0)
+        return -ESTALE;
+    if ((node & KIND_MASK) != KIND_MINUTE) {
         ret->cut = number_complete(number, end);
-    } else {
-        const uint64_t latest = (uint64_t)(vsfs_now(s->fs).s + CLOCK_STEP_MAX_S) / MINUTE_S;
-
-        ret->time_s = (int64_t)number_complete(number, latest) * MINUTE_S;
-        ret->cut = trash_index_cut(s->index, ret->time_s);
+        return ret->cut >= point_oldest_seq(w) && ret->cut <= end ? 0 : -ESTALE;
     }
-    return w->state.days > 0 && ret->time_s > w->state.complete_since.s &&
-           ret->cut >= w->complete_from && (is_minute || ret->cut <= end);
+    ret->time_s = (int64_t)number_complete(number, latest) * MINUTE_S;
+    if (ret->time_s <= w->state.complete_since.s)
+        return -ESTALE;
+    r = trash_index_cut(s->index, w, (struct ns_time){ .s = ret->time_s }, &ret->cut);
+    return r == 0 && ret->cut < w->complete_from ? -ESTALE : r;
 }
 
 static int find_seal(const struct snapshot_env *s, struct point *p)
 {
     struct trash_events seals = { .wants_first = true };
-    const int r = trash_index_find(s->index, TRASH_BY_INODE, NS_INO_TRASH, 0, p->cut, &seals);
+    const int r = trash_index_find(s->index, TRASH_BY_INODE, NS_INO_TRASH, NULL, p->cut, &seals);
 
     p->is_sealed = r == 0 && seals.count > 0 && seals.v[0].seq == p->cut;
     free(seals.v);
@@ -90,10 +101,10 @@ int point_open(const struct snapshot_env *s, uint64_t node, struct point *ret)
     struct trash_window w;
     int r = trash_index_update(s->index, &w);
 
+    if (r == 0)
+        r = point_find(s, &w, node, ret);
     if (r < 0)
         return r;
-    if (!point_find(s, &w, node, ret))
-        return -ESTALE;
     return (node & KIND_MASK) == KIND_NOW ? find_seal(s, ret) : 0;
 }
 
@@ -154,7 +165,7 @@ static uint64_t id_of_name(const char *name, int64_t after_s, int64_t now_s)
 static int id_of_now(const struct snapshot_env *s, struct trash_window *w, uint64_t *ret)
 {
     uint64_t cut;
-    int r = w->state.days > 0 ? seal_make(s->fs, w->complete_from, &cut) : -EOPNOTSUPP;
+    int r = w->state.days > 0 ? seal_make(s->fs, point_oldest_seq(w), &cut) : -EOPNOTSUPP;
     const bool is_sealed = r == 0;
 
     if (r == -EHOSTUNREACH)
@@ -181,8 +192,9 @@ int point_lookup(const struct snapshot_env *s, const char *name, uint64_t *ret)
         id = id_of_name(name, created_s, now_s);
     if (r < 0)
         return r;
-    if (id == 0 || !point_find(s, &w, id, &p))
-        return -ENOENT;
+    r = id != 0 ? point_find(s, &w, id, &p) : -ENOENT;
+    if (r < 0)
+        return r == -ESTALE ? -ENOENT : r;
     point_name(&p, canonical);
     *ret = is_now ? id : id | NS_INO_ROOT;
     return is_now || strcmp(name, canonical) == 0 ? 0 : -ENOENT;
@@ -212,9 +224,14 @@ int point_each(const struct snapshot_env *s, point_fn *fn, void *arg)
         return r;
     if (after_s < now_s - (int64_t)w.state.days * TRASH_DAY_S)
         after_s = now_s - (int64_t)w.state.days * TRASH_DAY_S;
-    for (int64_t time_s = now_s - now_s % HOUR_S; r == 0 && time_s > after_s; time_s -= HOUR_S)
-        if (is_listed(time_s, now_s) && point_find(s, &w, id_of_time(time_s), &p) &&
-            p.cut > w.state.classes.yielded_seq)
+    for (int64_t time_s = now_s - now_s % HOUR_S; r == 0 && time_s > after_s; time_s -= HOUR_S) {
+        if (!is_listed(time_s, now_s))
+            continue;
+        r = point_find(s, &w, id_of_time(time_s), &p);
+        if (r == -ESTALE)
+            r = 0;
+        else if (r == 0 && p.cut > w.state.classes.yielded_seq)
             r = fn(&p, arg);
+    }
     return r;
 }

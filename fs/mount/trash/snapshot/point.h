@@ -22,6 +22,9 @@ struct point {
  * `now` has any. Without a seal it cannot tell, and the limit is UINT64_MAX. */
 int point_cookie_limit(const struct snapshot_env *s, const struct point *p, uint64_t *ret);
 
+/* Return the lowest seq that names a point. */
+uint64_t point_oldest_seq(const struct trash_window *w);
+
 /* Make the node id of an inode. -EOVERFLOW. */
 int point_node(const struct point *p, uint64_t ino, uint64_t *ret);
 /* Update the index, and find the point of a node. Call it after reading the live state. -ESTALE. */

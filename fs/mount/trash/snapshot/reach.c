@@ -33,7 +33,7 @@ int reach_inode(const struct snapshot_env *s, uint64_t node, unsigned access)
         return 0;
     r = point_open(s, node, &p);
     if (r == 0)
-        r = trash_index_find(s->index, TRASH_BY_INODE, snapshot_ino(node), 0, p.cut, &events);
+        r = trash_index_find(s->index, TRASH_BY_INODE, snapshot_ino(node), NULL, p.cut, &events);
     for (size_t n = 0; n < events.count; n++)
         may_have_changed |= events.v[n].kind == TRASH_ATTR || events.v[n].kind == TRASH_XATTR;
     free(events.v);
@@ -58,7 +58,7 @@ int reach_follow(struct trash_index *index, uint64_t ino, uint64_t seq, reach_di
     struct trash_events events = { 0 };
     size_t count = 0;
     bool has_name = false;
-    int r = trash_index_find(index, TRASH_BY_INODE, ino, 0, 0, &events);
+    int r = trash_index_find(index, TRASH_BY_INODE, ino, NULL, 0, &events);
     const uint64_t last_dir = last_loss(&events, seq);
 
     if (r == 0 && last_dir != 0) {
@@ -93,7 +93,7 @@ static int find_parent(const struct snapshot_env *s, const struct ns_attr *dir, 
 
     *ret = dir->parent;
     if (dir->nlink == 0) {
-        r = trash_index_find(s->index, TRASH_BY_INODE, dir->ino, 0, 0, &events);
+        r = trash_index_find(s->index, TRASH_BY_INODE, dir->ino, NULL, 0, &events);
         *ret = last_loss(&events, 0);
     }
     free(events.v);

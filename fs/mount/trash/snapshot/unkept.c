@@ -45,7 +45,7 @@ static int read_previous(const struct snapshot_env *s, const struct unkept_query
                          struct state *ret)
 {
     struct trash_events all = { 0 };
-    int r = trash_index_find(s->index, TRASH_BY_INODE, q->ino, 0, 0, &all);
+    int r = trash_index_find(s->index, TRASH_BY_INODE, q->ino, NULL, 0, &all);
     size_t count = all.count;
 
     while (count > 0 && all.v[count - 1].seq >= q->cut)

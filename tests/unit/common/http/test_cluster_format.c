@@ -14,7 +14,7 @@
 static void say_without_format(struct script_conn *c)
 {
     c->omits_format = true;
-    if (script_read(c) && strcmp(script_header(c, CLUSTER_FORMAT_HEADER), "12") == 0)
+    if (script_read(c) && strcmp(script_header(c, CLUSTER_FORMAT_HEADER), "13") == 0)
         script_say(c, "HTTP/1.1 %s\r\nContent-Length: 0\r\n\r\n", (const char *)c->arg);
 }
 
@@ -24,12 +24,12 @@ static void a_member_with_another_cluster_format_is_refused(void **state)
         const char *head;
         int status;
     } rows[] = {
-        { "200 OK\r\nvstack-format: 12", 0 },
+        { "200 OK\r\nvstack-format: 13", 0 },
         { "200 OK", -VS_EOTHER_FORMAT },
-        { "200 OK\r\nVStack-Format: 13", -VS_EOTHER_FORMAT },
+        { "200 OK\r\nVStack-Format: 14", -VS_EOTHER_FORMAT },
         { "200 OK\r\nVStack-Format: 1", -VS_EOTHER_FORMAT },
-        { "200 OK\r\nVStack-Format: 13\r\nVStack-Format: 12", -VS_EOTHER_FORMAT },
-        { "426 Upgrade Required\r\nVStack-Format: 13", -VS_EOTHER_FORMAT },
+        { "200 OK\r\nVStack-Format: 14\r\nVStack-Format: 13", -VS_EOTHER_FORMAT },
+        { "426 Upgrade Required\r\nVStack-Format: 14", -VS_EOTHER_FORMAT },
         { "426 Upgrade Required", -VS_EOTHER_FORMAT },
         { "502 Bad Gateway", 0 },
     };

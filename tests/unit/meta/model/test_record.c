@@ -51,8 +51,8 @@ static struct ns_attr make_attr(void)
 
 static void make_state(union record *r)
 {
-    r->state = (struct ns_state){ { "cluster" }, 1,     2,     3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
-                                  false,         false, false, 0, 0, 0 };
+    r->state = (struct ns_state){ { "cluster" }, 1,     2,     3,     4, 5, 6, 7, 8, 9, 10, 11, 12,
+                                  false,         false, false, false, 0, 0, 0 };
 }
 
 static void make_with_acls(union record *r)
@@ -79,6 +79,11 @@ static void make_with_runs(union record *r)
 static void make_of_format_12(union record *r)
 {
     r->state = (struct ns_state){ .slot = 1, .has_format_12 = true };
+}
+
+static void make_of_format_13(union record *r)
+{
+    r->state = (struct ns_state){ .slot = 1, .has_format_12 = true, .has_format_13 = true };
 }
 
 static void make_stamped(union record *r)
@@ -162,7 +167,7 @@ static const struct {
     { make_mount, NS_T_MOUNT },        { make_reader, NS_T_MOUNT },
     { make_encrypted, NS_T_STATE },    { make_with_acls, NS_T_STATE },
     { make_with_runs, NS_T_STATE },    { make_stamped, NS_T_INODE },
-    { make_of_format_12, NS_T_STATE },
+    { make_of_format_12, NS_T_STATE }, { make_of_format_13, NS_T_STATE },
 };
 #define RECORDS (sizeof(records) / sizeof(records[0]))
 

@@ -96,7 +96,7 @@ static void assert_same_tree(struct names_rig *r, uint64_t then, uint64_t now)
 
 static void after_an_undo_the_folder_equals_its_snapshot(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct vs_rand rand;
     unsigned compared = 0;
 

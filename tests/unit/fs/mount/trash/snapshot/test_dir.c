@@ -5,7 +5,7 @@
 
 static void a_snapshot_has_the_names_of_its_moment(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file f;
     uint64_t root;
 
@@ -29,7 +29,7 @@ static void a_snapshot_has_the_names_of_its_moment(void **state)
 
 static void exchanged_names_are_both_there(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     uint64_t root;
 
     names_rig_put(r, AT(r, "a"), "a");
@@ -57,7 +57,7 @@ static void *churn(void *arg)
 
 static void a_snapshot_stays_the_same_while_the_library_changes(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     pthread_t thread;
     uint64_t root;
 

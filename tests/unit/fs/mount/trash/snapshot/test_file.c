@@ -5,7 +5,7 @@
 
 static void a_version_is_followed_after_it_was_restored_as_a_file(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file before, after;
     uint64_t root;
 
@@ -26,7 +26,7 @@ static void a_version_is_followed_after_it_was_restored_as_a_file(void **state)
 
 static void content_that_has_yielded_keeps_its_name_and_gives_an_error(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file found;
     struct file *f;
     uint64_t root;
@@ -50,7 +50,7 @@ static void content_that_has_yielded_keeps_its_name_and_gives_an_error(void **st
 
 static void a_set_id_program_that_was_removed_has_no_privileges(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file f;
     uint64_t root;
 

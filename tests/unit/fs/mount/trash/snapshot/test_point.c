@@ -26,7 +26,7 @@ static bool is_listed(const char *name)
 
 static void a_point_whose_content_has_yielded_is_not_listed(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     char first[64], second[64];
 
     names_rig_put(r, AT(r, "a"), "one");
@@ -44,7 +44,7 @@ static void a_point_whose_content_has_yielded_is_not_listed(void **state)
 
 static void a_change_with_a_late_clock_does_not_enter_an_earlier_snapshot(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     char hour[64];
 
     names_rig_put(r, AT(r, "a"), "a");
@@ -59,7 +59,7 @@ static void a_change_with_a_late_clock_does_not_enter_an_earlier_snapshot(void *
 
 static void temporary_files_never_change_the_snapshot_of_a_minute(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file f;
     char hour[64];
     uint64_t root;
@@ -91,7 +91,7 @@ static struct trash_state trash_state_of(struct names_rig *r)
 static void now_keeps_its_temporary_files_whatever_becomes_of_them(void **state)
 {
     static const char *const names[] = { "a.tmp", "b.tmp", "c.tmp", "d.tmp", "e.tmp", "f.tmp" };
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     uint64_t root;
 
     names_rig_put(r, AT(r, "a"), "old");
@@ -117,7 +117,7 @@ static void now_keeps_its_temporary_files_whatever_becomes_of_them(void **state)
 
 static void a_later_temporary_file_never_enters_now(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     const uint64_t first = srig_now();
     struct snapshot_file f;
     uint64_t second;
@@ -136,7 +136,7 @@ static void a_later_temporary_file_never_enters_now(void **state)
 
 static void a_temporary_file_that_no_snapshot_has_logs_only_its_directory(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct vs_buf texts = { 0 };
     struct trash_record t;
     char hour[64];
@@ -158,7 +158,7 @@ static void a_temporary_file_that_no_snapshot_has_logs_only_its_directory(void *
 
 static void a_temporary_file_does_not_change_the_time_of_its_directory_in_now(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file before, after;
     uint64_t root;
 
@@ -173,7 +173,7 @@ static void a_temporary_file_does_not_change_the_time_of_its_directory_in_now(vo
 
 static void now_outlasts_the_record_of_an_earlier_seal(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct ns_entry empty;
     uint64_t root;
 
@@ -188,7 +188,7 @@ static void now_outlasts_the_record_of_an_earlier_seal(void **state)
 
 static void now_without_a_seal_has_the_temporary_files_from_before_the_next_change(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     uint64_t root;
 
     names_rig_put(r, AT(r, "notes.tmp"), "notes");
@@ -213,7 +213,7 @@ static void refuse_query(void *arg, struct meta_req *req)
 
 static void there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct ns_entry other = { .kind = NS_E_MOUNT, .mount = 77 };
     struct snapshot_file f;
 
@@ -227,26 +227,6 @@ static void there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight(voi
     assert_string_equal(srig_list(srig_now()), "");
 }
 
-static void a_point_that_the_index_has_forgotten_is_an_error(void **state)
-{
-    struct names_rig *r = srig_start(state, 4);
-    char hour[64];
-    uint64_t root;
-
-    names_rig_put(r, AT(r, "a"), "a");
-    names_rig_put(r, AT(r, "old"), "old");
-    next_hour(r, hour);
-    root = srig_now();
-    trig_remove(r, "old");
-    trig_move(r, "a", "b");
-    assert_string_equal(srig_list(root), "a old ");
-    assert_true(is_listed(hour));
-    trig_move(r, "b", "c");
-    assert_string_equal(srig_list(root), "ESTALE");
-    assert_false(is_listed(hour));
-    assert_string_equal(srig_list(srig_now()), "c ");
-}
-
 static void only_canonical_names_of_the_past_exist(void **state)
 {
     static const char *const wrong[] = { "change-",
@@ -258,7 +238,7 @@ static void only_canonical_names_of_the_past_exist(void **state)
                                          "@GMT-1970.01.01-00.00.00",
                                          "@GMT-9999.01.01-00.00.00",
                                          "" };
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct snapshot_file f;
     char hour[64];
 
@@ -285,7 +265,6 @@ int main(void)
         SNAPSHOT_TEST(now_outlasts_the_record_of_an_earlier_seal),
         SNAPSHOT_TEST(now_without_a_seal_has_the_temporary_files_from_before_the_next_change),
         SNAPSHOT_TEST(there_is_no_now_while_a_silent_mount_may_have_a_commit_in_flight),
-        SNAPSHOT_TEST(a_point_that_the_index_has_forgotten_is_an_error),
         SNAPSHOT_TEST(only_canonical_names_of_the_past_exist),
     };
 

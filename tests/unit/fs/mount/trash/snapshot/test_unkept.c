@@ -49,7 +49,7 @@ static uint64_t kept_count(struct names_rig *r)
 
 static void now_keeps_one_version_of_a_file_that_stays_open(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct file *f = names_rig_create(r, AT(r, "db"));
     uint64_t first, second;
 
@@ -78,7 +78,7 @@ static void note_swap_flags(void *arg, struct meta_req *req)
 
 static void a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct ns_entry late = {
         .kind = NS_E_SWAP,
         .content = { .kind = NS_CONTENT_INLINE, .bytes = "late", .bytes_len = 4, .size = 4 }
@@ -110,7 +110,7 @@ static void a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now
 static void now_keeps_each_length_of_a_growing_file(void **state)
 {
     static const char *const texts[] = { "a", "ab", "abc", "abcd", "abcde", "abcdef" };
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct file *f = names_rig_create(r, AT(r, "open"));
     uint64_t roots[6];
 
@@ -130,7 +130,7 @@ static void now_keeps_each_length_of_a_growing_file(void **state)
 
 static void a_minute_inside_a_run_of_writes_fails(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct file *f = names_rig_create(r, AT(r, "db"));
     uint64_t root;
 
@@ -153,7 +153,7 @@ static void a_minute_inside_a_run_of_writes_fails(void **state)
 
 static void a_rename_before_the_write_does_not_hide_it(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct file *f = names_rig_create(r, AT(r, "db"));
     uint64_t root;
 
@@ -168,7 +168,7 @@ static void a_rename_before_the_write_does_not_hide_it(void **state)
 
 static void a_late_commit_does_not_enter_a_minute_that_was_read(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct file *own = names_rig_create(r, AT(r, "own")), *made, *old;
     uint64_t root;
 
@@ -191,7 +191,7 @@ static void a_late_commit_does_not_enter_a_minute_that_was_read(void **state)
 
 static void a_time_from_a_camera_that_is_ahead_is_no_write(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     const struct ns_attr ahead = { .mtime = { .s = vsfs_now(r->fs).s + 3600 } };
     uint64_t root;
 
@@ -207,7 +207,7 @@ static void a_time_from_a_camera_that_is_ahead_is_no_write(void **state)
 
 static void undo_fails_for_a_file_whose_content_was_not_kept(void **state)
 {
-    struct names_rig *r = srig_start(state, 0);
+    struct names_rig *r = srig_start(state);
     struct trash_request before_run, inside_run;
 
     names_rig_mkdir(r, AT(r, "d"));
