@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the stores of a released format, for tests/e2e/cases/released_stores.sh.
 #
-#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | folders | locked | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes ...]
+#   tests/released/make.sh PROGRAMS NAME [data | cluster | encrypted | bucket | trash | reclaimed | retries | holds | acls | grants | folders | locked | crc64 | fence | guard | effects | alarms | raised | lineage | runs | locks | damaged | renumbered | sealed | classes | log ...]
 #
 #   PROGRAMS: a folder with vstackfs, vstack-meta, vstack-node of that release; NAME: the folder below
 #   tests/released/; then what to make: all, if nothing is said
@@ -31,6 +31,7 @@
 # renumbered.tar.xz is a data directory whose ids were renumbered once, with the request and the plan of a second time.
 # sealed.tar.xz is a data directory whose snapshot `now` has a temporary file; that and the top directory have changed since.
 # classes.tar.xz is a data directory whose trash has each class, a mass change and an export; its manifest is the tree before the deletions.
+# log.tar.xz is a small cluster that was killed with 4,400 records in its trash; its manifest is the tree at the time in log.since.
 # Run it as root.
 export BUILD=$1 CASE_DIR=${TMPDIR:-/var/tmp}/vstack-released
 OUT=$(realpath "$(dirname "$0")")/$2
@@ -548,8 +549,26 @@ make_classes() {
     tar -C "$CASE_DIR" --sort=name --sparse -cf - classes | xz -9 >"$OUT/classes.tar.xz"
 }
 
+make_log() {
+    VSTACK_TRASH_DAYS=3650 cl_up
+    mkdir -p "$MNT"/{family/draft,camera}
+    lines 1 2000 | tee "$MNT"/family/draft/{deleted,edited,linked} >"$MNT/camera/clip"
+    ln "$MNT/family/draft/linked" "$MNT/camera/link"
+    (cd "$MNT" && find . -type f -exec sha256sum {} + | sort -k 2) >"$OUT/log.manifest"
+    now >"$OUT/log.since"
+    rm "$MNT/family/draft/deleted"
+    seq 2200 | sed "s|.*|$MNT/camera/clip|" | xargs touch
+    mv "$MNT/family/draft" "$MNT/family/wedding"
+    echo edited >"$MNT/family/wedding/edited"
+    seq 2200 | sed "s|.*|$MNT/camera/clip|" | xargs touch
+    echo "through another name" >"$MNT/camera/link"
+    cl_kill9_all
+    ! is_mounted || force_umount "$MNT"
+    tar -C "$CASE_DIR" --sort=name --sparse --exclude='reserve.*' -cf - log | xz -9 >"$OUT/log.tar.xz"
+}
+
 mkdir -p "$OUT"
-[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants folders locked crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes
+[ $# -gt 2 ] || set -- "$1" "$2" data cluster encrypted bucket trash reclaimed retries holds acls grants folders locked crc64 fence guard effects alarms raised lineage runs locks damaged renumbered sealed classes log
 for what in "${@:3}"; do
     DATA=$CASE_DIR/$what
     "make_$what"

@@ -363,6 +363,27 @@ for released in "$ROOT"/tests/released/*/locks.tar.xz; do
     rm -rf "$DATA"
 done
 
+# The log of a trash gives the same results while it is being indexed, and after a crash at that time.
+for released in "$ROOT"/tests/released/*/log.tar.xz; do
+    echo "== $released"
+    unpack "$released"
+    DATA=$CASE_DIR/log
+    move_here
+    for is_killed in true false; do
+        cl_daemons
+        cl_mount "$MNT"
+        equal "the trash of a renamed folder" "$(vs trash ls --json "$MNT/family/wedding" | jq -r '[.entries[].path] | join(" ")')" \
+            "family/draft/deleted family/wedding/edited"
+        ! $is_killed || cl_kill9_all
+        ! $is_killed || ! is_mounted || force_umount "$MNT"
+    done
+    vs undo --since "$(cat "${released%.tar.xz}.since")" "$MNT/family" >"$CASE_DIR/said"
+    (cd "$MNT" && sha256sum --quiet -c "${released%.tar.xz}.manifest")
+    vs umount "$MNT"
+    cl_down
+    rm -rf "$DATA"
+done
+
 # The disks and the mirror each know which version of a video is damaged, and the nodes know when they were scrubbed.
 for released in "$ROOT"/tests/released/*/damaged.tar.xz; do
     echo "== $released"

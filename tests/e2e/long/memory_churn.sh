@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lib.sh"
 
 ROUNDS=${ROUNDS:-12} FILES_PER_ROUND=48000 # The caches of the metadata are full after about eight.
-INDEX_BYTES_PER_FILE=96 # Its creation and its deletion stay in the index of the trash until they expire.
+SLACK_BYTES_PER_FILE=96 # The databases' caches and the allocator vary.
 
 anonymous_kib() { awk '/^RssAnon/ { print $2 }' "/proc/$(vs_worker_pid)/status"; }
 churn() {
@@ -31,5 +31,5 @@ for round in $(seq "$ROUNDS"); do
     sizes+=("$(anonymous_kib)")
     echo "$((round * FILES_PER_ROUND)) files: $((sizes[-1] / 1024)) MiB"
 done
-at_most "KiB of growth in the last three rounds" $((sizes[-1] - sizes[-4])) $((3 * FILES_PER_ROUND * INDEX_BYTES_PER_FILE / 1024))
+at_most "KiB of growth in the last three rounds" $((sizes[-1] - sizes[-4])) $((3 * FILES_PER_ROUND * SLACK_BYTES_PER_FILE / 1024))
 vs_umount

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # With RECORD_COUNT records in the log of the trash, a folder of a snapshot opens within a second, and so do `trash ls` and
-# `undo` of a folder. The memory of the mount grows by the index, and by what the arenas of malloc keep.
+# `undo` of a folder. The memory of the mount grows by the caches of the metadata, and by what the arenas of malloc keep.
 # limit: 3600
 # alone: it has bounds on elapsed time
 . "$(dirname "$0")/../lib.sh"
@@ -40,7 +40,7 @@ is_idle() {
     [ $(($(cpu_ms) - began_ms)) -le 20 ]
 }
 
-# The first mount compacts the new metadata, and copies it to the nodes.
+# The first mount indexes the log, compacts the new metadata, and copies it to the nodes.
 worker=$(vs_worker_pid)
 await 600 is_idle
 vs_umount
@@ -49,8 +49,7 @@ worker=$(vs_worker_pid)
 await 600 is_idle
 before_mib=$(memory_mib VmRSS)
 echo 5 >"/proc/$worker/clear_refs" # resets the peak
-# A mount that has run for a minute has read the log already.
-timed first_listing_of_snapshots ls "$snapshots"
+within_a_second first_listing_of_snapshots ls "$snapshots"
 within_a_second listing_of_snapshots ls "$snapshots"
 within_a_second deleted_folder ls -l "$old/show"
 within_a_second camera_folder ls "$old/camera3"

@@ -277,28 +277,6 @@ static void a_log_that_has_expired_is_indexed_in_one_step(void **state)
     assert_int_equal(upgrade_in_steps(), 1);
 }
 
-static uint8_t format_of(struct nsf *f, enum ns_table table)
-{
-    const struct ns_key key = ns_key(table);
-    struct vs_buf value = { 0 };
-    uint8_t format;
-
-    assert_int_equal(kv_get(f->kv, key.b, key.len, &value), 0);
-    format = value.data[0];
-    vs_buf_close(&value);
-    return format;
-}
-
-/* They read the state at their start, and know its formats up to 5. */
-static void versions_without_the_index_refuse_the_metadata(void **state)
-{
-    const struct nsf *f = start(state, 0);
-
-    assert_int_equal(format_of(library.f, NS_T_STATE), 6);
-    assert_int_equal(format_of(library.f, NS_T_TRASH), 5);
-    check_replay(f);
-}
-
 /* ---- later changes of the log ---- */
 
 static void keys_follow_holds_and_leave_with_their_records(void **state)
@@ -422,7 +400,6 @@ int main(void)
         NSF_TEST(an_upgrade_is_resumed_and_the_same_on_each_replica),
         NSF_TEST(records_may_leave_the_log_during_an_upgrade),
         NSF_TEST(a_log_that_has_expired_is_indexed_in_one_step),
-        NSF_TEST(versions_without_the_index_refuse_the_metadata),
         NSF_TEST(keys_follow_holds_and_leave_with_their_records),
         NSF_TEST(times_are_found_after_a_clock_was_ahead),
         NSF_TEST(an_expiry_during_a_search_is_an_error),

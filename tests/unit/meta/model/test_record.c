@@ -263,7 +263,7 @@ static void every_truncated_longer_or_newer_record_is_refused(void **state)
         assert_int_equal(vs_buf_append(&buf, "", 1, SIZE_MAX), 0);
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back),
                          -VS_ECORRUPT);
-        buf.data[0] = 6;
+        buf.data[0] = 7;
         assert_int_equal(ns_record_decode(records[i].table, buf.data, buf.len, &back), -VS_ENEWER);
     }
     vs_buf_close(&buf);

@@ -218,7 +218,7 @@ static void a_namespace_of_a_newer_program_is_not_opened(void **state)
     (void)f;
     assert_int_equal(kv_mem_new(&kv), 0);
     assert_int_equal(kv_batch_new(&b), 0);
-    kv_batch_put(b, "A", 1, "\x06", 1);
+    kv_batch_put(b, "A", 1, "\x07", 1);
     assert_int_equal(kv_write(kv, b, false), 0);
     assert_int_equal(ns_apply_new(&a, kv), -VS_ENEWER);
     kv_batch_free(b);
@@ -237,7 +237,7 @@ static uint8_t state_format(struct nsf *f)
     return format;
 }
 
-/* Release 1.2 reads formats 1 to 4 of the state record. */
+/* Release 1.2 reads formats 1 to 4 of the state record, and builds of cluster format 12 also 5. */
 static void the_first_new_entry_shuts_out_earlier_releases(void **state)
 {
     struct nsf f;
@@ -250,8 +250,12 @@ static void the_first_new_entry_shuts_out_earlier_releases(void **state)
     f.format = 0;
     assert_int_equal(nsf_do(&f, &(struct ns_entry){ .kind = NS_E_NOP }), 0);
     assert_in_range(state_format(&f), 1, 4);
-    assert_true(nsf_mkdir(&f, NS_INO_ROOT, "new") > 0);
+    f.format = 12;
+    assert_true(nsf_mkdir(&f, NS_INO_ROOT, "newer") > 0);
     assert_int_equal(state_format(&f), 5);
+    f.format = 0;
+    assert_true(nsf_mkdir(&f, NS_INO_ROOT, "newest") > 0);
+    assert_int_equal(state_format(&f), 6);
     nsf_close(&f);
 }
 
