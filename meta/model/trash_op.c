@@ -42,6 +42,14 @@ struct ns_entry trash_op_upgrade(uint32_t days)
     return e;
 }
 
+struct ns_entry trash_op_index(void)
+{
+    struct ns_entry e = with_count(TRASH_OP_UPGRADE, 0);
+
+    e.base_version = TRASH_UPGRADE_INDEX;
+    return e;
+}
+
 struct ns_entry trash_op_reported(uint64_t last_copy_serial)
 {
     return with_count(TRASH_OP_REPORTED, last_copy_serial);

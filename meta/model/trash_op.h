@@ -48,11 +48,15 @@ struct ns_entry trash_op_config(uint32_t days);
 /* After that, with 0 days: how many directories have the policy `hold`, which no longer works. */
 uint64_t trash_archives_of(const struct ns_answer *a);
 /* Give the trash its classes. Unless `days` is 0, it replaces a retention of TRASH_DAYS_SHORT, or
- * turns on a trash that was never configured. Repeat it while trash_has_more(). From then on,
- * each one indexes a part of the log (struct trash_indexed). */
+ * turns on a trash that was never configured. Repeat it while trash_has_more(). The last one
+ * also indexes the first part of the log. */
 struct ns_entry trash_op_upgrade(uint32_t days);
 /* Its `base_version` if it sets `logs_dir_times`. Old logs have 0. */
 #define TRASH_UPGRADE_DIR_TIMES 1
+/* After that: index the next part of the log (struct trash_indexed). It is an upgrade with this
+ * `base_version`, by which a replica with a full disk knows that it can wait. */
+struct ns_entry trash_op_index(void);
+#define TRASH_UPGRADE_INDEX 2
 /* A report has counted all last copies. -ESTALE: there are new ones since `last_copy_serial`. */
 struct ns_entry trash_op_reported(uint64_t last_copy_serial);
 /* The loss of this file or version raises no alarm. */

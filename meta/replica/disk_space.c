@@ -9,6 +9,7 @@
 #include "common/os/free_space.h"
 #include "common/os/thread.h"
 #include "meta/kv/reserve.h"
+#include "meta/model/trash_op.h"
 #include "meta/names/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -96,6 +97,8 @@ static bool entry_adds(const struct ns_entry *e)
         return e->content.session == 0 && e->session == 0;
     case NS_E_SWAP:
         return e->content.kind == NS_CONTENT_INLINE && e->content.size > 0;
+    case NS_E_TRASH:
+        return e->flags == TRASH_OP_UPGRADE && e->base_version == TRASH_UPGRADE_INDEX;
     case NS_E_LINK:
     case NS_E_SETXATTR:
     case NS_E_SESSION_OPEN:

@@ -20,6 +20,7 @@
 #include "meta/client/trash_read.h"
 #include "meta/fence/id_fence.h"
 #include "meta/model/record.h"
+#include "meta/model/trash_op.h"
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,7 +53,7 @@ struct trash_keeper {
     struct yield_debt reserve_debt; /* It stops the purges for the reserve, and raises no alarm. */
     int64_t expiry_s;               /* of the next look for expired files, by vs_uptime_s() */
     bool is_settling;               /* space of purged files may still arrive */
-    bool is_indexing;               /* the last round has left records without their keys */
+    bool is_indexing;               /* the last round has found records without their keys */
     uint64_t last_query;
     struct trash_yield yield;
     struct trash_expiry expiry;
@@ -421,18 +422,18 @@ static void keeper_tend(struct trash_keeper *k, struct trash_state *s)
     keeper_keep_reserve(k, s);
 }
 
-/* Each round indexes a part of an older log, so that neither the mount nor a write waits for all.
- */
+/* Each round indexes a part of an older log, so that no write waits for all of it. */
 static void keeper_continue_index(struct trash_keeper *k, const struct trash_state *s)
 {
     const bool is_indexing = s->indexed.end < s->next_seq;
+    struct ns_entry e = trash_op_index();
 
     if (is_indexing && !k->is_indexing)
         vs_info("trash: its log is being indexed -> commands and snapshots are slower until then");
     if (!is_indexing && k->is_indexing)
         vs_info("trash: its log is indexed");
     k->is_indexing = is_indexing;
-    if (is_indexing)
+    if (is_indexing && meta_change(k->fs->meta, k->fs->clock, &e, NULL) == 0)
         schedule(k, 0);
 }
 

@@ -27,7 +27,7 @@ int trash_setup_upgrade(struct vsfs *fs, bool is_retention_chosen)
     struct trash_state s;
     int r = trash_state_read(fs->meta, &s);
 
-    if (r < 0 || s.indexed.end == s.next_seq) /* Only an upgraded trash has an index. */
+    if (r < 0 || s.next_seq == 0 || (s.classes.logs_dir_times && s.classes.adopt_from == 0))
         return r;
     do
         r = change(fs, trash_op_upgrade(days), &answer);

@@ -9,8 +9,7 @@
 /* Turn the trash on if the library has never had one, for VSTACK_TRASH_DAYS of the environment or
  * the default. Otherwise upgrade it. */
 void trash_setup_library(struct vsfs *fs);
-/* Give a trash without classes its classes, and the new default unless `is_retention_chosen`.
- * Index a part of its log, if some records lack their keys. */
+/* Give a trash without classes its classes, and the new default unless `is_retention_chosen`. */
 int trash_setup_upgrade(struct vsfs *fs, bool is_retention_chosen);
 /* Correct the times of the log if the clock has returned from the future, or if the user has
  * confirmed it. */

@@ -210,7 +210,7 @@ static unsigned upgrade_in_steps(void)
 
     for (; state_now().indexed.end != state_now().next_seq; steps++) {
         check_index();
-        apply(trash_op_upgrade(0));
+        apply(trash_op_index());
         ns_apply_free(f->apply);
         assert_int_equal(ns_apply_new(&f->apply, f->kv), 0);
         log_records(20);

@@ -221,6 +221,7 @@ static void a_folder_has_the_results_of_the_whole_log_after_any_renames_and_link
 
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct trash_request commands[1 + TIME_POINTS] = { { .verb = TRASH_LIST } };
+        struct ns_entry upgrade = trash_op_upgrade(0);
         struct names_rig *r;
 
         assert_int_equal(names_rig_teardown(state), 0);
@@ -229,7 +230,7 @@ static void a_folder_has_the_results_of_the_whole_log_after_any_renames_and_link
         start_without_index(r);
         for (unsigned n = 0; n < TIME_POINTS * CHANGES; n++) {
             if (n == seed % 3 * 2 * CHANGES) /* at the start, halfway, or never */
-                (void)trig_start(state);
+                assert_int_equal(vsfs_change(r->fs, &upgrade, NULL), 0);
             if (n % CHANGES == CHANGES - 20 * (n / CHANGES + 1)) {
                 names_rig_advance(r, 2);
                 commands[1 + n / CHANGES] = trig_mark(r);
