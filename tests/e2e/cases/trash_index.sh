@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# A long log without an index is indexed in the background. The trash has the same entries afterwards as it has
-# meanwhile, and after a crash at that time. released_stores.sh has such a log in a cluster.
+# A long log without an index is indexed in the background, once the metadata's disk has room. The trash has the same
+# entries before and after that, and after a crash in between. released_stores.sh has such a log in a cluster.
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../trash_lib.sh"
+need_root "it mounts a tmpfs, which it fills"
 
 check_trash() {
     equal "the trash of a renamed folder, $1" "$(trashed "$MNT/wedding")" "deleted:draft/deleted overwritten:wedding/edited"
@@ -21,12 +22,23 @@ vs_umount
 "$BUILD/bench/scale_library" --log "$DATA" 40000
 cp -a "$DATA" "$WORK/unindexed"
 
+mount -t tmpfs -o size=256m,mode=700 meta "$DATA/meta"
+at_exit() { ! mountpoint -q "$DATA/meta" || umount -l "$DATA/meta"; }
+cp -a "$WORK/unindexed/meta/." "$DATA/meta"
+fallocate -l $(($(df -B1 --output=avail "$DATA/meta" | tail -n 1) - MIB / 16)) "$DATA/meta/filler"
 vs_mount
+await "$PATIENCE_S" grep -q "trash: its log is being indexed" "$DATA/vstackfs.log"
+check_trash "without the index"
+clips=$(trashed "$MNT/camera3" | md5sum)
+refute grep "trash: its log is indexed" "$DATA/vstackfs.log"
+rm "$DATA/meta/filler"
+trash config >/dev/null # It wakes the keeper.
 await "$PATIENCE_S" grep -q "trash: its log is indexed" "$DATA/vstackfs.log"
 check_trash "with the index"
-clips=$(trashed "$MNT/camera3" | md5sum)
+equal "the clips of a camera" "$(trashed "$MNT/camera3" | md5sum)" "$clips"
 vs_umount
 
+umount "$DATA/meta"
 rm -r "$DATA"
 mv "$WORK/unindexed" "$DATA"
 vs_mount
