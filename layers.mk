@@ -175,6 +175,9 @@ ROOMS += meta/consensus
 # Pure: which changes a copy of the metadata contains, and the branches of the metadata log
 ROOMS += meta/history
 
+# The stored index of the trash's log: its keys, and the table that has them
+ROOMS += meta/trash_index
+
 # The data model: entries, records, manifests, placements, health and views
 ROOMS += meta/model
 

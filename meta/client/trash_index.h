@@ -1,4 +1,5 @@
-/* trash_index: finds records in the log of the trash by its stored index (meta/model/trash_key.h).
+/* trash_index: finds records in the log of the trash by its stored index
+ * (meta/trash_index/trash_key.h).
  *
  * Happy path: one request returns the seqs for some keys, and another their records. Nothing is
  * kept between calls. Records that have no keys yet are read from the log, so an unfinished upgrade
@@ -11,7 +12,7 @@
 
 #include "meta/client/trash_event.h"
 #include "meta/client/trash_read.h"
-#include "meta/model/trash_key.h"
+#include "meta/trash_index/trash_key.h"
 
 /* ---- records ---- */
 

@@ -100,7 +100,7 @@ enum ns_table {
     NS_T_LOCKS = 'v',       /* ino -> its locks (meta/names/file_lock.h) */
     NS_T_LOCK_LOST = 'w',   /* mount, ino -> empty: the mount has lost an exclusive lock there */
     NS_T_TRASH_QUEUE = 'x', /* see meta/model/trash_standing.h */
-    NS_T_TRASH_INDEX = 'y', /* see meta/model/trash_key.h */
+    NS_T_TRASH_INDEX = 'y', /* see meta/trash_index/trash_key.h */
 };
 
 #define NS_KEY_BYTES_MAX (1 + 8 + 255)

@@ -122,7 +122,7 @@ struct trash_loss {
     uint64_t library_bytes; /* before the first of them */
 };
 
-/* How far the log has its index (meta/model/trash_key.h). */
+/* How far the log has its index (meta/trash_index/trash_key.h). */
 struct trash_indexed {
     uint64_t end;           /* All records before this seq have their keys; 0: there is no index. */
     uint64_t complete_from; /* The log has every record from this seq up to `end`. */

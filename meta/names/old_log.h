@@ -87,8 +87,8 @@ static inline bool ns_shuts_out_release_1_2(const struct ns_tx *tx)
     return !ns_entry_is_older_than(tx, 12);
 }
 
-/* TRASH_OP_UPGRADE indexes the log of the trash (meta/model/trash_key.h). The state record says
- * that versions without that index must not open the metadata. */
+/* TRASH_OP_UPGRADE indexes the log of the trash (meta/trash_index/trash_key.h). The state record
+ * says that versions without that index must not open the metadata. */
 static inline bool ns_trash_has_index(const struct ns_tx *tx)
 {
     return !ns_entry_is_older_than(tx, 13);

@@ -9,6 +9,7 @@
 #include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/model/trash_op.h"
+#include "meta/trash_index/trash_table.h"
 
 #include <sys/stat.h>
 
@@ -144,7 +145,7 @@ static void purge_record(struct purge *p, const struct trash_record *was)
     if (p->e->flags == TRASH_OP_YIELD_SMALL || purge_skips(p, &t))
         return;
     ns_tx_del(p->tx, &key);
-    ns_trash_unindex(p->tx, &p->s, &t);
+    trash_table_drop(p->tx->batch, &p->s.indexed, &t);
     if (ns_trash_has_guard(p->tx))
         ns_tx_del(p->tx, &retained);
     if (ns_time_before(p->s.complete_since, t.time))

@@ -155,21 +155,6 @@ int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_
 /* Answer TRASH_READ_QUEUE. 1: the request names something else. Threads: any. */
 int ns_trash_read_queue(struct kv *kv, struct meta_req *r);
 
-/* ---- the index: meta/names/trash_index.c. Without one, the first three do nothing ---- */
-
-/* Make the keys follow the change of a record. `was` is NULL for a new record. */
-void ns_trash_index(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
-                    const struct trash_record *t);
-/* The record leaves the log. */
-void ns_trash_unindex(struct ns_tx *tx, struct trash_state *s, const struct trash_record *t);
-/* The record is about to get another time, so the log must be indexed again. */
-void ns_trash_outdate_index(struct ns_tx *tx, struct trash_state *s, const struct trash_record *t);
-/* Index the next TRASH_SCAN_MAX records that may lack their keys. The entry must not have added or
- * dropped a record. */
-void ns_trash_extend_index(struct ns_tx *tx, struct trash_state *s);
-/* Answer TRASH_READ_INDEX or TRASH_READ_CUT. 1: the request names something else. Threads: any. */
-int ns_trash_read_index(struct kv *kv, struct meta_req *r);
-
 /* ---- purging: meta/names/rule_trash_purge.c ---- */
 
 /* Apply EXPIRE, EMPTY, TRIM or YIELD_SMALL. */

@@ -6,6 +6,7 @@
 #include "meta/names/trash.h"
 
 #include "common/base/err.h"
+#include "meta/trash_index/trash_table.h"
 
 #define REDATE_RECORDS_MAX 4096 /* in one entry */
 
@@ -130,7 +131,7 @@ static int redate_item(void *arg, const uint8_t *key, size_t key_len, const uint
     if (r < 0)
         return r;
     if (is_future(d->tx, t.time)) {
-        ns_trash_outdate_index(d->tx, d->s, &t);
+        trash_table_outdate(d->tx->batch, &d->s->indexed, &t);
         t.time = (struct ns_time){ .s = d->clock.right_s };
         record_key = ns_key_u64(NS_T_TRASH_LOG, t.seq);
         ns_tx_store(d->tx, &record_key, &t);

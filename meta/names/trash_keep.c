@@ -13,6 +13,7 @@
 #include "meta/names/read.h"
 #include "meta/names/rules.h"
 #include "meta/names/runs.h"
+#include "meta/trash_index/trash_table.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -100,7 +101,7 @@ void ns_trash_put(struct ns_tx *tx, struct trash_state *s, const struct trash_re
     ns_tx_store(tx, &key, t);
     count_small(tx, was, t);
     ns_trash_requeue(tx, s, was, t);
-    ns_trash_index(tx, s, was, t);
+    trash_table_update(tx->batch, &s->indexed, was, t);
     if (!was_held || is_held)
         return;
     s->expire_from = t->seq < s->expire_from ? t->seq : s->expire_from;
@@ -461,7 +462,7 @@ int ns_trash_read(struct kv *kv, struct meta_req *r)
     if (err == 1)
         err = ns_trash_read_queue(kv, r);
     if (err == 1)
-        err = ns_trash_read_index(kv, r);
+        err = trash_table_read(kv, r->name, r->name_len, &r->bytes);
     if (err != 1)
         return err;
     return key_of(r, &key) ? kv_get(kv, key.b, key.len, &r->bytes) : -ENODATA;

@@ -8,6 +8,7 @@
 #include "common/base/decimal.h"
 #include "common/base/err.h"
 #include "meta/model/trash_op.h"
+#include "meta/trash_index/trash_table.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -252,7 +253,7 @@ int ns_trash_rule_upgrade(struct ns_tx *tx, const struct ns_entry *e, struct ns_
         adopt_records(tx, &s);
     a->first = s.classes.adopt_from != 0;
     if (s.classes.adopt_from == 0 && s.classes.logs_dir_times && ns_trash_has_index(tx)) {
-        ns_trash_extend_index(tx, &s);
+        (void)ns_tx_keep_error(tx, trash_table_extend(tx->kv, tx->batch, &s.indexed, s.next_seq));
         ns_trash_store(tx, &s);
     }
     return 0;

@@ -9,7 +9,7 @@
 #include "common/base/codec.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
-#include "meta/model/trash_key.h"
+#include "meta/trash_index/trash_key.h"
 #include "tests/support/ns_fixture.h"
 
 #include <stdlib.h>

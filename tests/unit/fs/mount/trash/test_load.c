@@ -112,9 +112,10 @@ static const char *path_of(uint64_t number, char ret[PATH_BYTES])
 {
     size_t len = 0;
 
-    for (number = number % PATHS + 1; number > 0; number = (number - 1) / 3)
-        len +=
-            (size_t)sprintf(ret + len, "%s%c", len > 0 ? "/" : "", (int)('a' + (number - 1) % 3));
+    for (number = number % PATHS + 1; number > 0; number = (number - 1) / 3) {
+        ret[len++] = (char)('a' + (number - 1) % 3);
+        ret[len++] = number > 3 ? '/' : '\0';
+    }
     return ret;
 }
 

@@ -1,13 +1,10 @@
-/* Keeps and reads the index of the trash (meta/model/trash_key.h).
- *
- * Happy path: each change of a record passes through ns_trash_index(). The records of a log that is
- * older than its index get their keys from TRASH_OP_UPGRADE, in order. `indexed.end` is stored with
- * them, so that work is resumed after a crash, and readers know what they must scan instead. */
-#include "meta/names/trash.h"
+/* trash_table: see the header. */
+#include "meta/trash_index/trash_table.h"
 
 #include "common/base/err.h"
-#include "meta/model/trash_key.h"
-#include "meta/names/read.h"
+#include "meta/model/record.h"
+#include "meta/model/schema.h"
+#include "meta/trash_index/trash_key.h"
 
 #include <string.h>
 
@@ -24,14 +21,14 @@ static struct ns_key stored_key(const struct trash_key *key)
 
 /* ---- changes of records ---- */
 
-static void set_key(struct ns_tx *tx, const struct trash_key *key, bool exists)
+static void set_key(struct kv_batch *b, const struct trash_key *key, bool exists)
 {
     const struct ns_key stored = stored_key(key);
 
     if (exists)
-        ns_tx_put(tx, &stored, NULL, 0);
+        kv_batch_put(b, stored.b, stored.len, NULL, 0);
     else
-        ns_tx_del(tx, &stored);
+        kv_batch_del(b, stored.b, stored.len);
 }
 
 static bool has_key(const struct trash_key *keys, size_t count, const struct trash_key *key)
@@ -42,8 +39,8 @@ static bool has_key(const struct trash_key *keys, size_t count, const struct tra
     return false;
 }
 
-/* Either record may be NULL. */
-static void replace_keys(struct ns_tx *tx, const struct trash_record *was,
+/* Either record may be NULL. Their texts may be in the batch, so all keys are made first. */
+static void replace_keys(struct kv_batch *b, const struct trash_record *was,
                          const struct trash_record *t)
 {
     struct trash_key old[TRASH_KEYS_MAX], new[TRASH_KEYS_MAX];
@@ -52,18 +49,18 @@ static void replace_keys(struct ns_tx *tx, const struct trash_record *was,
 
     for (size_t n = 0; n < old_count; n++)
         if (!has_key(new, new_count, &old[n]))
-            set_key(tx, &old[n], false);
+            set_key(b, &old[n], false);
     for (size_t n = 0; n < new_count; n++)
         if (!has_key(old, old_count, &new[n]))
-            set_key(tx, &new[n], true);
+            set_key(b, &new[n], true);
 }
 
-static void set_mark(struct ns_tx *tx, const struct trash_record *t, bool exists)
+static void set_mark(struct kv_batch *b, const struct trash_record *t, bool exists)
 {
     const struct trash_key mark = trash_key_mark(t->time, t->seq);
 
     if (t->seq % TRASH_MARK_STEP == 0)
-        set_key(tx, &mark, exists);
+        set_key(b, &mark, exists);
 }
 
 static void note_gap(struct trash_indexed *x, uint64_t complete_from)
@@ -73,7 +70,7 @@ static void note_gap(struct trash_indexed *x, uint64_t complete_from)
 }
 
 /* `t` has its keys, and is the first record from x->end on. The times of a log need not ascend. */
-static void advance_end(struct ns_tx *tx, struct trash_indexed *x, const struct trash_record *t)
+static void advance_end(struct kv_batch *b, struct trash_indexed *x, const struct trash_record *t)
 {
     const bool is_latest = !ns_time_before(t->time, x->latest);
 
@@ -82,77 +79,79 @@ static void advance_end(struct ns_tx *tx, struct trash_indexed *x, const struct 
     x->end = t->seq + 1;
     if (is_latest)
         x->latest = t->time;
-    set_mark(tx, t, is_latest);
+    set_mark(b, t, is_latest);
 }
 
-void ns_trash_index(struct ns_tx *tx, struct trash_state *s, const struct trash_record *was,
-                    const struct trash_record *t)
+void trash_table_update(struct kv_batch *b, struct trash_indexed *x, const struct trash_record *was,
+                        const struct trash_record *t)
 {
-    if (s->indexed.end == 0)
+    if (x->end == 0)
         return;
-    replace_keys(tx, was, t);
-    if (was == NULL && t->seq == s->indexed.end)
-        advance_end(tx, &s->indexed, t);
+    replace_keys(b, was, t);
+    if (was == NULL && t->seq == x->end)
+        advance_end(b, x, t);
 }
 
-void ns_trash_unindex(struct ns_tx *tx, struct trash_state *s, const struct trash_record *t)
+void trash_table_drop(struct kv_batch *b, struct trash_indexed *x, const struct trash_record *t)
 {
-    if (s->indexed.end == 0)
+    if (x->end == 0)
         return;
-    replace_keys(tx, t, NULL);
-    set_mark(tx, t, false);
-    note_gap(&s->indexed, t->seq + 1);
+    replace_keys(b, t, NULL);
+    set_mark(b, t, false);
+    note_gap(x, t->seq + 1);
 }
 
 /* While `latest` is in the future, no new record would get a time mark. */
-void ns_trash_outdate_index(struct ns_tx *tx, struct trash_state *s, const struct trash_record *t)
+void trash_table_outdate(struct kv_batch *b, struct trash_indexed *x, const struct trash_record *t)
 {
-    if (s->indexed.end == 0)
+    if (x->end == 0)
         return;
-    set_mark(tx, t, false);
-    s->indexed.end = 1;
-    s->indexed.latest = (struct ns_time){ 0 };
+    set_mark(b, t, false);
+    x->end = 1;
+    x->latest = (struct ns_time){ 0 };
 }
 
 /* ---- older records ---- */
 
 struct extension {
-    struct ns_tx *tx;
+    struct kv_batch *batch;
     struct trash_indexed *indexed;
-    struct vs_buf texts;
     unsigned seen;
 };
 
-/* The scan does not see the flags that this entry has given a record, so that is read again. */
 static int extend_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                        size_t value_len)
 {
-    struct extension *x = arg;
+    struct extension *e = arg;
     struct trash_record t;
+    int r;
 
-    (void)value;
-    (void)value_len;
-    if (key_len != 1 + 8 || ns_trash_get(x->tx, ns_key_get_u64(key, 0), &x->texts, &t) < 0)
-        return -VS_ECORRUPT;
-    replace_keys(x->tx, NULL, &t);
-    advance_end(x->tx, x->indexed, &t);
-    return ++x->seen == TRASH_SCAN_MAX;
+    /* The scan does not see a hold that this batch has given the record. */
+    (void)kv_batch_find(e->batch, key, key_len, &value, &value_len);
+    r = key_len == 1 + 8 ? ns_record_decode(key[0], value, value_len, &t) : -VS_ECORRUPT;
+    if (r < 0)
+        return r;
+    replace_keys(e->batch, NULL, &t);
+    advance_end(e->batch, e->indexed, &t);
+    return ++e->seen == TRASH_SCAN_MAX;
 }
 
-void ns_trash_extend_index(struct ns_tx *tx, struct trash_state *s)
+int trash_table_extend(struct kv *kv, struct kv_batch *b, struct trash_indexed *x,
+                       uint64_t next_seq)
 {
     const struct ns_key all = ns_key(NS_T_TRASH_LOG), to = ns_key_end(&all);
-    const struct ns_key from = ns_key_u64(NS_T_TRASH_LOG, s->indexed.end);
-    struct extension x = { .tx = tx, .indexed = &s->indexed };
+    const struct ns_key from = ns_key_u64(NS_T_TRASH_LOG, x->end);
+    struct extension e = { .batch = b, .indexed = x };
+    int r;
 
-    if (s->indexed.end == 0)
-        s->indexed.end = 1;
-    (void)ns_tx_keep_error(tx, kv_scan(tx->kv, from.b, from.len, to.b, to.len, extend_item, &x));
-    vs_buf_close(&x.texts);
-    if (x.seen < TRASH_SCAN_MAX && s->indexed.end < s->next_seq) { /* The newest ones are gone. */
-        note_gap(&s->indexed, s->next_seq);
-        s->indexed.end = s->next_seq;
+    if (x->end == 0)
+        x->end = 1;
+    r = kv_scan(kv, from.b, from.len, to.b, to.len, extend_item, &e);
+    if (r == 0 && x->end < next_seq) { /* The newest records are gone. */
+        note_gap(x, next_seq);
+        x->end = next_seq;
     }
+    return r < 0 ? r : 0;
 }
 
 /* ---- reading ---- */
@@ -160,12 +159,14 @@ void ns_trash_extend_index(struct ns_tx *tx, struct trash_state *s)
 static int read_state(struct kv *kv, struct trash_state *ret)
 {
     const struct ns_key key = ns_key(NS_T_TRASH);
-    const int r = ns_read_record(kv, &key, NULL, ret);
+    struct vs_buf value = { 0 };
+    int r = kv_get(kv, key.b, key.len, &value);
 
-    if (r != -ENOENT)
-        return r;
     *ret = (struct trash_state){ .days = 0 };
-    return 0;
+    if (r == 0)
+        r = ns_record_decode(NS_T_TRASH, value.data, value.len, ret);
+    vs_buf_close(&value);
+    return r == -ENOENT ? 0 : r;
 }
 
 /* Scan the keys with this prefix from `start` on. */
@@ -267,7 +268,7 @@ struct cut_search {
     unsigned seen;
 };
 
-/* A mark from `indexed_end` on may be from before ns_trash_outdate_index(). */
+/* A mark from `indexed_end` on may be from before trash_table_outdate(). */
 static int mark_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
                      size_t value_len)
 {
@@ -337,24 +338,22 @@ static int read_cut(struct kv *kv, struct vs_rd *rd, struct vs_wr *w)
     return w->err;
 }
 
-/* If the name of the request begins with this text, `ret` reads the rest. */
-static bool open_request(const struct meta_req *r, const char *text, struct vs_rd *ret)
+/* If the name begins with this text, `ret` reads the rest. */
+static bool open_request(const char *name, size_t len, const char *text, struct vs_rd *ret)
 {
-    const size_t len = strlen(text);
-
-    if (r->name_len < len || memcmp(r->name, text, len) != 0)
+    if (len < strlen(text) || memcmp(name, text, strlen(text)) != 0)
         return false;
-    *ret = vs_rd_init(r->name + len, r->name_len - len);
+    *ret = vs_rd_init(name + strlen(text), len - strlen(text));
     return true;
 }
 
-int ns_trash_read_index(struct kv *kv, struct meta_req *r)
+int trash_table_read(struct kv *kv, const char *name, size_t len, struct vs_buf *ret)
 {
-    struct vs_wr w = vs_wr_init(&r->bytes, 2 * (size_t)TRASH_PAGE_BYTES);
+    struct vs_wr w = vs_wr_init(ret, 2 * (size_t)TRASH_PAGE_BYTES);
     struct vs_rd rd;
 
-    r->bytes.len = 0;
-    if (open_request(r, TRASH_READ_INDEX, &rd))
+    ret->len = 0;
+    if (open_request(name, len, TRASH_READ_INDEX, &rd))
         return read_seqs(kv, &rd, &w);
-    return open_request(r, TRASH_READ_CUT, &rd) ? read_cut(kv, &rd, &w) : 1;
+    return open_request(name, len, TRASH_READ_CUT, &rd) ? read_cut(kv, &rd, &w) : 1;
 }

@@ -1,5 +1,5 @@
 /* trash_key: see the header. The hashes are stored, so they must never change. */
-#include "meta/model/trash_key.h"
+#include "meta/trash_index/trash_key.h"
 
 #include "common/base/assert.h"
 #include "common/base/crc.h"

@@ -11,8 +11,8 @@
  *   t ~time ~seq      a *time mark*: no record up to this one has a later time
  *
  * Names and paths are hashed, so a match must be confirmed by the record. Pure. */
-#ifndef VS_META_MODEL_TRASH_KEY_H
-#define VS_META_MODEL_TRASH_KEY_H
+#ifndef VS_META_TRASH_INDEX_TRASH_KEY_H
+#define VS_META_TRASH_INDEX_TRASH_KEY_H
 
 #include "meta/model/trash.h"
 
