@@ -196,6 +196,9 @@ struct trash_index {
     uint64_t seed;        /* so that nobody can choose names with the same hash */
     pthread_mutex_t lock; /* guards the rest; held while the state is read, so that they ascend */
     uint64_t indexed_end, end;
+    /* The last cut that was found. Times are only corrected downwards, so it never moves back. */
+    struct ns_time cut_time;
+    uint64_t cut;
 };
 
 struct trash_index *trash_index_new(struct meta_client *meta)
@@ -230,6 +233,8 @@ static int read_state(struct trash_index *x, struct trash_state *ret)
 
     if (r < 0)
         return r;
+    if (end_of(ret) < x->end) /* The metadata was restored from a backup. */
+        x->cut = 0;
     x->indexed_end = ret->indexed.end;
     x->end = end_of(ret);
     return 0;
@@ -273,11 +278,25 @@ uint64_t trash_index_end(struct trash_index *x)
     return x->end;
 }
 
+/* Return a seq before which no record has reached this time, or 0. A snapshot asks in each call. */
+static uint64_t recall_cut(struct trash_index *x, struct ns_time time)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    return time.s == x->cut_time.s && time.ns == x->cut_time.ns ? x->cut : 0;
+}
+
+static void remember_cut(struct trash_index *x, struct ns_time time, uint64_t cut)
+{
+    VS_LOCK_SCOPE(&x->lock);
+    x->cut_time = time;
+    x->cut = cut <= x->end ? cut : 0;
+}
+
 int trash_index_cut(struct trash_index *x, const struct trash_window *w, struct ns_time time,
                     uint64_t *ret)
 {
     const uint64_t end = end_of(&w->state);
-    uint64_t seq = 0;
+    uint64_t seq = recall_cut(x, time);
 
     for (bool has_more = true; has_more && seq < end;) {
         struct vs_buf request = { 0 }, response;
@@ -300,6 +319,7 @@ int trash_index_cut(struct trash_index *x, const struct trash_window *w, struct 
             return r;
     }
     *ret = seq < end ? seq : end;
+    remember_cut(x, time, *ret);
     return 0;
 }
 
