@@ -20,7 +20,7 @@
 # guard.tar.xz is a data directory with files that have left an archive; beside it is a mirror with a staged file.
 # effects.tar.xz is a data directory whose log has effects, and whose registers were salvaged from the indexes.
 # alarms.tar.xz is a data directory with a silent hold, an alarm and running time; beside it is a mirror with checksums and settings.
-# raised.tar.xz is a data directory whose nodes have version 3 of store.id.
+# raised.tar.xz is a data directory whose nodes have a raised version of store.id.
 # lineage.tar.xz has only nodes, with two histories; the later one was salvaged from the other, and its clock was behind.
 # runs.tar.xz is a data directory that was rolled back, and whose nodes have both histories; its manifest is the tree after the merge.
 # locks.tar.xz is a small cluster that was killed while one mount had a lock, and another had lost one.

@@ -173,14 +173,23 @@ unsigned cli_only_mount(char path[CLI_PATH_BYTES])
     return list.count;
 }
 
+/* The only one that is listed may be another, if `mount` is in another mount namespace. The path
+ * is not resolved, because the mount may hang. */
+static bool is_only_mount(const char *mount)
+{
+    char only[CLI_PATH_BYTES];
+
+    return cli_only_mount(only) == 1 && strcmp(mount, only) == 0;
+}
+
 const char *cli_library_option(const struct cli_args *a, char ret[CLI_OPTION_BYTES])
 {
-    char quoted[CLI_QUOTED_BYTES], path[CLI_PATH_BYTES];
+    char quoted[CLI_QUOTED_BYTES];
 
     ret[0] = '\0';
     if (a->cluster != NULL)
         snprintf(ret, CLI_OPTION_BYTES, " --cluster %s", cli_quote(a->cluster, quoted));
-    else if (a->mount != NULL && cli_only_mount(path) != 1)
+    else if (a->mount != NULL && !is_only_mount(a->mount))
         snprintf(ret, CLI_OPTION_BYTES, " --mount %s", cli_quote(a->mount, quoted));
     return ret;
 }

@@ -165,7 +165,7 @@ for released in "$ROOT"/tests/released/*/holds.tar.xz; do
     rm -rf "$DATA"
 done
 
-# Fragments with CRC-64 digests pass a salvage and a scrub, with both later versions of store.id.
+# Fragments with CRC-64 digests pass a salvage and a scrub, with all later versions of store.id.
 for released in "$ROOT"/tests/released/*/{crc64,raised}.tar.xz; do
     echo "== $released"
     unpack "$released"
