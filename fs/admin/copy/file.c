@@ -453,8 +453,7 @@ static int write_extents(int from, int to, const uint8_t *bytes, off_t start, of
     return 0;
 }
 
-/* Wait until `bytes` are within the rate limit. */
-static void pace(struct copy_meter meter, int64_t began_ns, size_t bytes)
+void copy_pace(struct copy_meter meter, int64_t began_ns, size_t bytes)
 {
     while (meter.bytes_per_s > 0 && !*meter.is_stopped) {
         const int64_t left_ns = began_ns + (int64_t)(bytes * VS_NS_PER_S / meter.bytes_per_s) -
@@ -488,6 +487,15 @@ static int read_range(int from, uint64_t at, uint8_t *bytes, size_t len,
                           n < 0 ? strerror((int)-n) : "it has become shorter");
     vs_sha256(bytes, len, ret);
     return 0;
+}
+
+/* A library stores the owner, mode and times in one commit with the content if they precede the
+ * sync. But it takes only a few extended attributes for a file that is not committed. */
+static int sync_if_xattrs_follow(int from, int to)
+{
+    VS_AUTO_FREE char *names = malloc(XATTR_LIST_MAX);
+
+    return xattr_names(from, names) != 0 && fsync(to) < 0 ? -errno : 0;
 }
 
 int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct copy_meter meter,
@@ -525,11 +533,12 @@ int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct
             r = write_extents(from, to, bytes, (off_t)at, (off_t)(at + len));
         if (meter.bytes != NULL)
             *meter.bytes += len;
-        pace(meter, began_ns, is_hole ? 0 : len);
+        copy_pace(meter, began_ns, is_hole ? 0 : len);
     }
     if (r == 0 && to >= 0 &&
-        (fstat(to, &st) < 0 || ((uint64_t)st.st_size < size && ftruncate(to, (off_t)size) < 0) ||
-         fsync(to) < 0))
+        (fstat(to, &st) < 0 || ((uint64_t)st.st_size < size && ftruncate(to, (off_t)size) < 0)))
         r = -errno;
+    if (r == 0 && to >= 0)
+        r = sync_if_xattrs_follow(from, to);
     return r < 0 ? vs_explain(r, why, "cannot write the copy: %s", strerror(-r)) : 0;
 }

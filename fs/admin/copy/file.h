@@ -60,8 +60,12 @@ struct copy_meter {
     bool reads_holes;     /* Do not take the file system's word for them. */
 };
 
+/* Wait until `bytes`, whose copy began at `began_ns`, are within the rate limit. */
+void copy_pace(struct copy_meter meter, int64_t began_ns, size_t bytes);
+
 /* Read `size` bytes of `from`, and append the SHA-256 of each SAFE_RANGE_BYTES to `digests`. Unless
- * `to` is negative, write them to that empty file, without the holes. */
+ * `to` is negative, write them to that empty file, without the holes. The caller sets its
+ * attributes, and then syncs it. */
 int copy_content(int from, uint64_t size, int to, struct vs_buf *digests, struct copy_meter meter,
                  char why[VS_WHY_BYTES]);
 

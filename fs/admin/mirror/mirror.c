@@ -167,8 +167,7 @@ static int place_file(struct mirror *m, const struct copy_entry *e)
     return 0;
 }
 
-/* A path that is still taken is no error before the last pass. */
-static void place(struct mirror *m, struct copy_entry *e, bool is_last)
+void mirror_place(struct mirror *m, struct copy_entry *e, bool is_last)
 {
     const struct mirror_name *twin = mirror_twin(m, e);
     int r;
@@ -189,7 +188,7 @@ static void place(struct mirror *m, struct copy_entry *e, bool is_last)
 static void place_all(struct mirror *m, bool is_last)
 {
     for (struct copy_entry *e = m->source.first->next; e != NULL; e = e->next)
-        place(m, e, is_last);
+        mirror_place(m, e, is_last);
 }
 
 static void add_all(struct mirror *m)
@@ -197,18 +196,7 @@ static void add_all(struct mirror *m)
     m->source.first->state = COPY_DONE;
     if (!m->is_dry_run)
         update_directory(m, m->source.first, false);
-    for (struct copy_entry *e = m->source.first->next;
-         e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
-        const uint64_t failed_before = m->events[MIRROR_FAILED];
-
-        if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
-            mirror_fetch(m, e);
-        if (m->events[MIRROR_FAILED] > failed_before && mirror_check_lost_disk(m))
-            return;
-        /* The others may be renames. */
-        if (m->files[e->first_link->number].found == NULL && !m->is_dry_run)
-            place(m, e, false);
-    }
+    mirror_add_all(m);
 }
 
 /* ---- removing names ---- */

@@ -8,7 +8,7 @@
  * Failure: a file that fails keeps its earlier copies.
  * The next run continues, and finds the staged files by their identity.
  *
- * Threads: the caller's, and one that scans the destination during mirror_open(). */
+ * Threads: the caller's, one that scans the destination, and the lanes of mirror_add.c. */
 #ifndef VS_FS_ADMIN_MIRROR_MIRROR_H
 #define VS_FS_ADMIN_MIRROR_MIRROR_H
 
@@ -91,18 +91,19 @@ struct mirror {
     uint64_t began_ms;         /* before its snapshot */
     bool is_called_off;        /* by the user, or because another run is at work */
     char snapshot[64];         /* that `source` reads, or "" */
-    bool has_lost_snapshot, has_lost_disk;
+    atomic_bool has_lost_snapshot, has_lost_disk;
     struct vs_json *record;
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
-    const char *hold;       /* why nothing may be deleted, or NULL */
+    const char *_Atomic hold; /* why nothing may be deleted, or NULL */
     bool has_failed;        /* An error concerns more than one file, so nothing may be deleted. */
     struct mirror_freeze freeze;
     uint64_t frozen;                      /* obsolete copies that stay for that */
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
     uint64_t events[MIRROR_EVENTS], no_space, missing_bytes; /* the last two: what did not fit */
-    uint64_t copied, written_bytes, renamed, removed, verified, expired, without_checksum;
+    uint64_t copied, written_bytes, renamed, removed, expired, without_checksum;
+    _Atomic uint64_t verified;
 };
 
 /* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
@@ -137,6 +138,8 @@ int mirror_scan_target_again(struct mirror *m);
 /* Fail the run if the disk of its encrypted destination is gone, and return whether it is. That
  * library still takes names, and would let the run wait for each file and each deletion. */
 bool mirror_check_lost_disk(struct mirror *m);
+/* Give the source's `e` its name. A path that is still taken is no error before the last pass. */
+void mirror_place(struct mirror *m, struct copy_entry *e, bool is_last);
 bool mirror_may_delete(const struct mirror *m);
 bool mirror_is_obsolete(const struct mirror_name *n);
 void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n);
@@ -155,8 +158,9 @@ struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path)
 /* Rename the copies of renamed directories. Returns whether the destination may have changed. */
 bool mirror_move_directories(struct mirror *m);
 
-/* ---- mirror_preview.c ---- */
+/* ---- mirror_add.c and mirror_preview.c ---- */
 
+void mirror_add_all(struct mirror *m);
 void mirror_preview(struct mirror *m);
 
 /* ---- mirror_snapshot.c ---- */
@@ -180,8 +184,6 @@ int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_B
 bool mirror_has_same_attributes(const struct copy_entry *e, const struct mirror_name *n);
 /* Keep the earlier copies of a file of the source, and whatever has its paths. */
 void mirror_keep_copies(struct mirror *m, const struct copy_entry *file);
-/* Find the copy of a file, or write one to the staging directory. It reports what goes wrong. */
-void mirror_fetch(struct mirror *m, struct copy_entry *file);
 
 /* ---- mirror_kept.c ---- */
 

@@ -1,28 +1,16 @@
-/* mirror_content: finds the copy of one source file, or writes it to the staging directory.
+/* mirror_content: see the header.
  *
  * A copy is accepted unread if it has the source's identity, size and time. The time matters
  * because a restored library uses content versions a second time. Nothing is deleted here. */
+#include "fs/admin/mirror/mirror_content.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
-#include "fs/admin/mirror/mirror.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-
-struct fetch {
-    struct mirror *m;
-    struct copy_entry *entry;
-    struct mirror_file *file;
-    int source;
-    struct stat st;
-    struct vs_buf digests;
-    char why[VS_WHY_BYTES];
-    int attributes;             /* the result of mirror_attributes() */
-    char refused[VS_WHY_BYTES]; /* its reason */
-};
 
 void mirror_report(struct mirror *m, enum mirror_event event, const struct copy *side,
                    const struct copy_entry *e, const char *text)
@@ -74,15 +62,15 @@ bool mirror_has_same_attributes(const struct copy_entry *e, const struct mirror_
 
 /* ---- comparing ---- */
 
-static int fail(struct fetch *f, int error, const char *what)
+static int fail(struct mirror_fetch *f, int error, const char *what)
 {
     return vs_explain(error, f->why, "%s: %s", what, strerror(-error));
 }
 
-static int read_content(struct fetch *f, int from, int to, struct vs_buf *digests, bool is_limited)
+static int read_content(struct mirror_fetch *f, int from, int to, struct vs_buf *digests, bool is_limited)
 {
     const struct copy_meter meter = { .is_stopped = f->m->source.is_stopped,
-                                      .bytes_per_s = is_limited ? f->m->bytes_per_s : 0 };
+                                      .bytes_per_s = is_limited ? f->bytes_per_s : 0 };
 
     digests->len = 0;
     (void)posix_fadvise(from, 0, 0, POSIX_FADV_DONTNEED);
@@ -90,7 +78,7 @@ static int read_content(struct fetch *f, int from, int to, struct vs_buf *digest
 }
 
 /* Return `r`, or -EBUSY if the source has changed since it was opened. */
-static int unless_changed(struct fetch *f, int r)
+static int unless_changed(struct mirror_fetch *f, int r)
 {
     char now[MIRRORS_IDENTITY_BYTES];
     const int error = S_ISREG(f->st.st_mode) ? mirror_identity(f->source, now) : 1;
@@ -101,7 +89,7 @@ static int unless_changed(struct fetch *f, int r)
 }
 
 /* Read a copy from its disks. -EILSEQ: it is unreadable, or differs from `f->digests`. */
-static int read_back(struct fetch *f, int fd)
+static int read_back(struct mirror_fetch *f, int fd)
 {
     const struct mirror *m = f->m;
     struct vs_buf digests = { 0 };
@@ -121,7 +109,7 @@ static int read_back(struct fetch *f, int fd)
 }
 
 /* The library learns of it at once, since the run may not get as far as replacing it. */
-static int mark_damaged(struct fetch *f, int fd, struct mirror_name *n)
+static int mark_damaged(struct mirror_fetch *f, int fd, struct mirror_name *n)
 {
     struct mirror *m = f->m;
     int r;
@@ -141,7 +129,7 @@ static int mark_damaged(struct fetch *f, int fd, struct mirror_name *n)
 
 /* Whether a copy that looks right must still be compared with its source. In its turn it is read,
  * and its checksum spares the library's disks. */
-static bool is_in_doubt(struct fetch *f, int fd)
+static bool is_in_doubt(struct mirror_fetch *f, int fd)
 {
     if (f->m->verifies)
         return true;
@@ -154,9 +142,9 @@ static bool is_in_doubt(struct fetch *f, int fd)
     return false;
 }
 
-/* Whether a copy looks equal but for a time that its disk cannot store. The staging directory
- * shows what the disk makes of it. */
-static bool has_nearest_time(const struct fetch *f, const struct stat *copy)
+/* Whether a copy looks equal but for a time that its disk cannot store. A directory in which no
+ * lane writes shows what the disk makes of it. */
+static bool has_nearest_time(const struct mirror_fetch *f, const struct stat *copy)
 {
     const struct timespec times[2] = { f->st.st_atim, f->st.st_mtim };
     const bool is_in_every_range = f->st.st_mtime >= 0 && f->st.st_mtime <= INT32_MAX;
@@ -164,7 +152,7 @@ static bool has_nearest_time(const struct fetch *f, const struct stat *copy)
 
     if (is_in_every_range || f->m->is_dry_run)
         return false;
-    if (futimens(f->m->stage, times) < 0 || fstat(f->m->stage, &probe) < 0)
+    if (futimens(f->m->state, times) < 0 || fstat(f->m->state, &probe) < 0)
         return false;
     stored.st_mtim = probe.st_mtim;
     return mirror_looks_equal(&stored, copy);
@@ -172,7 +160,7 @@ static bool has_nearest_time(const struct fetch *f, const struct stat *copy)
 
 /* Returns 1 if `name` in `dir` is a copy of the source; its attributes are then up to date. `n` is
  * NULL for a staged file. */
-static int try_copy(struct fetch *f, int dir, const char *name, struct mirror_name *n)
+static int try_copy(struct mirror_fetch *f, int dir, const char *name, struct mirror_name *n)
 {
     const struct mirror *m = f->m;
     const bool is_own = n == NULL || n->claim == MIRROR_CLAIM_OWN;
@@ -222,7 +210,7 @@ static bool is_available(const struct mirror *m, const struct mirror_name *n)
     return m->names[found->number].owner == NULL && !S_ISDIR(found->mode);
 }
 
-static void take_copy(struct fetch *f, const struct mirror_name *n)
+static void take_copy(struct mirror_fetch *f, const struct mirror_name *n)
 {
     const struct copy_entry *found = n->entry->first_link;
 
@@ -239,7 +227,7 @@ static void take_copy(struct fetch *f, const struct mirror_name *n)
     }
 }
 
-static int try_name(struct fetch *f, struct mirror_name *n)
+static int try_name(struct mirror_fetch *f, struct mirror_name *n)
 {
     VS_AUTO_FD int dir = -1;
     int r;
@@ -255,7 +243,7 @@ static int try_name(struct fetch *f, struct mirror_name *n)
 
 /* Whether the two scans have already shown all that try_copy() would check, so that it would accept
  * this copy unread, and change nothing. */
-static bool is_known_to_be_current(const struct fetch *f, const struct mirror_name *n)
+static bool is_known_to_be_current(const struct mirror_fetch *f, const struct mirror_name *n)
 {
     if (n->claim != MIRROR_CLAIM_OWN || !is_available(f->m, n))
         return false;
@@ -276,7 +264,7 @@ static struct mirror_name *earlier_copies(const struct mirror *m, const struct c
 
 /* Returns 1 if there is one. A file of another origin at the same path may be equal too, as after
  * the source was restored from this mirror. */
-static int find_copy(struct fetch *f)
+static int find_copy(struct mirror_fetch *f)
 {
     struct mirror_name *twin = mirror_twin(f->m, f->entry);
     const bool is_twin_same = twin != NULL && strcmp(twin->identity, f->file->identity) == 0;
@@ -294,7 +282,7 @@ static int find_copy(struct fetch *f)
 
 /* ---- writing ---- */
 
-static int fill(struct fetch *f, int fd)
+static int fill(struct mirror_fetch *f, int fd)
 {
     const bool is_regular = S_ISREG(f->st.st_mode);
     int r = is_regular ? unless_changed(f, read_content(f, f->source, fd, &f->digests, true)) : 0;
@@ -315,28 +303,46 @@ static int fill(struct fetch *f, int fd)
     return r;
 }
 
-static int write_copy(struct fetch *f)
+static void name_temporary(unsigned writer, char ret[COPY_NAME_BYTES])
 {
-    struct mirror *m = f->m;
+    char number[16] = "";
+
+    if (writer > 0)
+        snprintf(number, sizeof(number), "%u", writer);
+    copy_temporary_name("", number, ret);
+}
+
+void mirror_remove_temporaries(const struct mirror *m)
+{
+    for (unsigned writer = 0; writer < MIRROR_WRITERS; writer++) {
+        char temporary[COPY_NAME_BYTES];
+
+        name_temporary(writer, temporary);
+        (void)unlinkat(m->stage, temporary, 0);
+    }
+}
+
+void mirror_fetch_write(struct mirror_fetch *f, unsigned writer)
+{
+    const struct mirror *m = f->m;
     char temporary[COPY_NAME_BYTES];
     VS_AUTO_FD int fd = -1;
     int r;
 
-    copy_temporary_name("", "", temporary);
-    (void)unlinkat(m->stage, temporary, 0);
+    name_temporary(writer, temporary);
     fd = copy_create(f->source, &f->st, m->stage, temporary);
     r = fd < 0 ? fail(f, fd, "cannot create the copy") : fill(f, fd);
     if (r == 0 && renameat(m->stage, temporary, m->stage, f->file->identity) < 0)
         r = fail(f, -errno, "cannot name the copy");
     if (r < 0)
         (void)unlinkat(m->stage, temporary, 0);
-    return r;
+    f->result = r;
 }
 
 /* ---- one file ---- */
 
 /* -EBUSY: it is being written, or is no longer the file that the scan found. */
-static int open_source(struct fetch *f)
+static int open_source(struct mirror_fetch *f)
 {
     const struct copy_entry *e = f->entry;
     VS_AUTO_FD int dir = copy_open_directory(f->m->source.sources->fd, e->parent->path, false);
@@ -358,7 +364,7 @@ static int open_source(struct fetch *f)
     return r < 0 ? fail(f, mirror_snapshot_error(f->m, r), "cannot identify it") : 0;
 }
 
-static bool has_foreign_twin(const struct fetch *f)
+static bool has_foreign_twin(const struct mirror_fetch *f)
 {
     for (const struct copy_entry *e = f->entry; e != NULL; e = e->next_link) {
         const struct mirror_name *twin = mirror_twin(f->m, e);
@@ -369,7 +375,8 @@ static bool has_foreign_twin(const struct fetch *f)
     return false;
 }
 
-static int fetch(struct fetch *f)
+/* Returns 1 if there is a copy. */
+static int look_for_copy(struct mirror_fetch *f)
 {
     const struct mirror_name *twin = mirror_twin(f->m, f->entry);
     const bool is_blocked = has_foreign_twin(f);
@@ -383,18 +390,7 @@ static int fetch(struct fetch *f)
     r = open_source(f);
     if (r == 0 && is_blocked)
         r = vs_explain(-EEXIST, f->why, "a foreign file has its path in the destination");
-    r = r < 0 ? r : find_copy(f);
-    if (r != 0)
-        return r;
-    if (f->m->is_dry_run)
-        mirror_report(f->m, MIRROR_PLANNED, &f->m->source, f->entry, "copy it");
-    else
-        r = write_copy(f);
-    if (r < 0)
-        return r;
-    f->m->copied++;
-    f->m->written_bytes += f->entry->allocated_bytes;
-    return 0;
+    return r < 0 ? r : find_copy(f);
 }
 
 void mirror_keep_copies(struct mirror *m, const struct copy_entry *file)
@@ -406,23 +402,39 @@ void mirror_keep_copies(struct mirror *m, const struct copy_entry *file)
             mirror_twin(m, e)->is_settled = true;
 }
 
-void mirror_fetch(struct mirror *m, struct copy_entry *file)
+bool mirror_fetch_begin(struct mirror_fetch *f, struct mirror *m, struct copy_entry *file)
 {
-    struct fetch f = { .m = m, .entry = file, .file = &m->files[file->number], .source = -1 };
-    const int r = fetch(&f);
+    *f = (struct mirror_fetch){ .m = m,
+                                .entry = file,
+                                .file = &m->files[file->number],
+                                .source = -1,
+                                .bytes_per_s = m->bytes_per_s };
+    f->result = look_for_copy(f);
+    if (f->result == 0 && m->is_dry_run)
+        mirror_report(m, MIRROR_PLANNED, &m->source, file, "copy it");
+    return f->result == 0 && !m->is_dry_run;
+}
 
-    vs_cleanup_fd(&f.source);
-    vs_buf_close(&f.digests);
-    f.file->has_copy = r >= 0;
+void mirror_fetch_end(struct mirror_fetch *f)
+{
+    struct mirror *m = f->m;
+    const struct copy_entry *file = f->entry;
+    const int r = f->result;
+
+    vs_cleanup_fd(&f->source);
+    vs_buf_close(&f->digests);
+    f->file->has_copy = r >= 0;
+    m->copied += r == 0;
+    m->written_bytes += r == 0 ? file->allocated_bytes : 0;
     m->no_space += r == -ENOSPC;
     m->missing_bytes += r == -ENOSPC ? file->allocated_bytes : 0;
     if (r == -EBUSY)
         mirror_report(m, MIRROR_BUSY, &m->source, file, "it is being changed");
     else if (r < 0 && r != -ECANCELED)
-        mirror_report(m, MIRROR_FAILED, &m->source, file, f.why);
-    else if (r >= 0 && f.attributes != 0)
-        mirror_report(m, f.attributes < 0 ? MIRROR_FAILED : MIRROR_INEXACT, &m->source, file,
-                      f.refused);
+        mirror_report(m, MIRROR_FAILED, &m->source, file, f->why);
+    else if (r >= 0 && f->attributes != 0)
+        mirror_report(m, f->attributes < 0 ? MIRROR_FAILED : MIRROR_INEXACT, &m->source, file,
+                      f->refused);
     if (r < 0)
         mirror_keep_copies(m, file);
 }

@@ -140,10 +140,6 @@ static int retire_staged(struct mirror *m, int dir, const char *name, struct exp
 
 void mirror_retire_staged(struct mirror *m)
 {
-    char temporary[COPY_NAME_BYTES];
-
-    copy_temporary_name("", "", temporary);
-    (void)unlinkat(m->stage, temporary, 0);
     visit_all(m, MIRROR_STAGED_NAME, retire_staged, NULL);
 }
 

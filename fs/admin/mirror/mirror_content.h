@@ -1,0 +1,36 @@
+/* mirror_content: finds the copy of one source file, or writes it to the staging directory.
+ *
+ * Happy path: mirror_fetch_begin() looks for a copy, mirror_fetch_write() makes one if there is
+ * none, and mirror_fetch_end() counts the result. Failure: the last reports it, and the file keeps
+ * its earlier copies. Threads: the run's, except for mirror_fetch_write(). */
+#ifndef VS_FS_ADMIN_MIRROR_MIRROR_CONTENT_H
+#define VS_FS_ADMIN_MIRROR_MIRROR_CONTENT_H
+
+#include "fs/admin/copy/lanes.h"
+#include "fs/admin/mirror/mirror.h"
+
+#define MIRROR_WRITERS (1 + COPY_SMALL_LANES) /* The run's own thread is writer 0. */
+
+struct mirror_fetch {
+    struct mirror *m;
+    struct copy_entry *entry;
+    struct mirror_file *file;
+    int source;
+    struct stat st;
+    struct vs_buf digests;
+    uint64_t bytes_per_s; /* 0: no limit */
+    int result;           /* 1: it had a copy; 0: it gets one; or a negative errno */
+    char why[VS_WHY_BYTES];
+    int attributes;             /* the result of mirror_attributes() */
+    char refused[VS_WHY_BYTES]; /* its reason */
+};
+
+/* Returns whether a copy must be written. Always pair it with mirror_fetch_end(). */
+bool mirror_fetch_begin(struct mirror_fetch *f, struct mirror *m, struct copy_entry *file);
+/* Concurrent calls need different writers, since each has one temporary file. */
+void mirror_fetch_write(struct mirror_fetch *f, unsigned writer);
+void mirror_fetch_end(struct mirror_fetch *f);
+/* Delete the temporary files of a run that was killed. */
+void mirror_remove_temporaries(const struct mirror *m);
+
+#endif
