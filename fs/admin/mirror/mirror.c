@@ -42,7 +42,7 @@ bool mirror_check_lost_disk(struct mirror *m)
 {
     if (!m->has_lost_disk && m->encrypted != NULL && mirror_encrypted_has_lost_disk(m->encrypted)) {
         m->has_lost_disk = true;
-        fail_run(m, "its disk has failed, or was unplugged", -EIO);
+        fail_run(m, MIRROR_LOST_DISK_TEXT, -EIO);
     }
     return m->has_lost_disk;
 }

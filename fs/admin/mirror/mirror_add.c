@@ -5,7 +5,10 @@
  * unless the snapshot or the disk is gone. */
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "fs/admin/copy/lanes.h"
 #include "fs/admin/mirror/mirror_content.h"
+#include <dirent.h>
+#include <stdlib.h>
 
 struct adding {
     struct mirror *m;
@@ -36,7 +39,7 @@ static void write_in_lane(void *arg, unsigned lane, struct copy_entry *file)
     struct adding *a = arg;
 
     (void)file;
-    mirror_fetch_write(&a->fetches[lane], 1 + lane);
+    mirror_fetch_write(&a->fetches[lane]);
 }
 
 static void stop_lanes(struct adding *a)
@@ -91,6 +94,23 @@ static void give_to_lane(struct adding *a, const struct mirror_fetch *f)
 
 /* ---- the pass ---- */
 
+static int is_temporary(const struct dirent *d)
+{
+    return copy_is_temporary_name(d->d_name);
+}
+
+/* A run that was killed has left them. */
+static void remove_temporaries(const struct mirror *m)
+{
+    VS_AUTO_FREE struct dirent **names = NULL;
+    const int count = scandirat(m->stage, ".", &names, is_temporary, NULL);
+
+    for (int i = 0; i < count; i++) {
+        (void)unlinkat(m->stage, names[i]->d_name, 0);
+        free(names[i]);
+    }
+}
+
 static void add_file(struct adding *a, struct copy_entry *file)
 {
     struct mirror_fetch f;
@@ -102,7 +122,7 @@ static void add_file(struct adding *a, struct copy_entry *file)
             give_to_lane(a, &f);
             return;
         }
-        mirror_fetch_write(&f, 0);
+        mirror_fetch_write(&f);
     }
     finish_fetch(&f);
 }
@@ -122,7 +142,7 @@ void mirror_add_all(struct mirror *m)
     uint64_t checked_failures = m->events[MIRROR_FAILED];
 
     if (!m->is_dry_run)
-        mirror_remove_temporaries(m);
+        remove_temporaries(m);
     for (struct copy_entry *e = m->source.first->next;
          e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
         if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)

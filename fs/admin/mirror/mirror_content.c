@@ -303,33 +303,14 @@ static int fill(struct mirror_fetch *f, int fd)
     return r;
 }
 
-static void name_temporary(unsigned writer, char ret[COPY_NAME_BYTES])
-{
-    char number[16] = "";
-
-    if (writer > 0)
-        snprintf(number, sizeof(number), "%u", writer);
-    copy_temporary_name("", number, ret);
-}
-
-void mirror_remove_temporaries(const struct mirror *m)
-{
-    for (unsigned writer = 0; writer < MIRROR_WRITERS; writer++) {
-        char temporary[COPY_NAME_BYTES];
-
-        name_temporary(writer, temporary);
-        (void)unlinkat(m->stage, temporary, 0);
-    }
-}
-
-void mirror_fetch_write(struct mirror_fetch *f, unsigned writer)
+void mirror_fetch_write(struct mirror_fetch *f)
 {
     const struct mirror *m = f->m;
     char temporary[COPY_NAME_BYTES];
     VS_AUTO_FD int fd = -1;
     int r;
 
-    name_temporary(writer, temporary);
+    copy_temporary_name("", f->entry->path, temporary);
     fd = copy_create(f->source, &f->st, m->stage, temporary);
     r = fd < 0 ? fail(f, fd, "cannot create the copy") : fill(f, fd);
     if (r == 0 && renameat(m->stage, temporary, m->stage, f->file->identity) < 0)

@@ -6,10 +6,7 @@
 #ifndef VS_FS_ADMIN_MIRROR_MIRROR_CONTENT_H
 #define VS_FS_ADMIN_MIRROR_MIRROR_CONTENT_H
 
-#include "fs/admin/copy/lanes.h"
 #include "fs/admin/mirror/mirror.h"
-
-#define MIRROR_WRITERS (1 + COPY_SMALL_LANES) /* The run's own thread is writer 0. */
 
 struct mirror_fetch {
     struct mirror *m;
@@ -27,10 +24,7 @@ struct mirror_fetch {
 
 /* Returns whether a copy must be written. Always pair it with mirror_fetch_end(). */
 bool mirror_fetch_begin(struct mirror_fetch *f, struct mirror *m, struct copy_entry *file);
-/* Concurrent calls need different writers, since each has one temporary file. */
-void mirror_fetch_write(struct mirror_fetch *f, unsigned writer);
+void mirror_fetch_write(struct mirror_fetch *f);
 void mirror_fetch_end(struct mirror_fetch *f);
-/* Delete the temporary files of a run that was killed. */
-void mirror_remove_temporaries(const struct mirror *m);
 
 #endif

@@ -280,12 +280,29 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
     return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
 }
 
+static const struct vs_json *only_node(const struct vs_json *status)
+{
+    return vs_json_first(vs_json_get(status, "nodes"));
+}
+
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e)
 {
-    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    CLI_AUTO_JSON struct vs_json *status = NULL;
 
-    return !mirror_is_in_bucket(e->name) &&
-           cli_state_is(vs_json_first(vs_json_get(status, "nodes")), "down");
+    if (mirror_is_in_bucket(e->name))
+        return false;
+    status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    return cli_state_is(only_node(status), "down");
+}
+
+bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e)
+{
+    CLI_AUTO_JSON struct vs_json *status = NULL;
+
+    if (!mirror_is_in_bucket(e->name))
+        return false;
+    status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    return !cli_state_is(only_node(status), "up") || vs_json_get(only_node(status), "why") != NULL;
 }
 
 /* Metadata that was rebuilt may lack files, whose fragments then look like orphans. Three things
@@ -318,6 +335,15 @@ void mirror_encrypted_report(const struct mirror_encrypted *e)
     /* A deletion hold that stays is only a notice. Here nobody would see that it takes space. */
     if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
         return;
+    /* Without its only node, the library reports all files as unreadable. They may well be intact. */
+    if (cli_state_is(only_node(status), "down")) {
+        if (mirror_is_in_bucket(e->name))
+            (void)cli_fail("warning: %s: %s", e->name, cli_text(only_node(status), "why"));
+        else
+            (void)cli_fail("warning: %s: " MIRROR_LOST_DISK_TEXT "; connect it, and repeat the run",
+                           e->name);
+        return;
+    }
     (void)cli_fail("warning: the library in %s reports: %s. For its status, mount it on an empty "
                    "directory: vstackfs --key-file %s --data %s DIRECTORY",
                    e->name, cli_text(problem, "title"), cli_quote(e->key_file, key),

@@ -14,6 +14,7 @@
 
 #define MIRROR_ENCRYPTED_MOUNT      "/run/vstack-mirror"
 #define MIRROR_ENCRYPTED_PATH_BYTES (CLI_PATH_BYTES + 64)
+#define MIRROR_LOST_DISK_TEXT "its disk has failed, or was unplugged"
 
 struct mirror_encrypted {
     const struct cli_args *args;
@@ -40,6 +41,8 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path);
 /* Whether its disk has failed or was pulled. A bucket may return, so it never counts. */
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
+/* Whether its bucket is down, or refuses requests. */
+bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e);
 /* Release the deletion hold that a restore or a rebuild has begun, if that is safe. Call it only
  * after a complete run. Returns whether it was released. */
 bool mirror_encrypted_end_hold(const struct mirror_encrypted *e);

@@ -6,6 +6,7 @@
 #include "common/os/free_space.h"
 #include "fs/admin/copy/trash.h"
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
@@ -242,7 +243,7 @@ static int expire_run(struct mirror *m, int dir, const char *name, struct expiry
     return 0;
 }
 
-/* What is not deleted after the last request waits for the next run. */
+/* What is not deleted after the last request, or when the bucket fails, waits for the next run. */
 static void expire_in_encrypted(struct mirror *m)
 {
     const struct trash_request q = { .verb = TRASH_CATCH_UP,
@@ -252,6 +253,8 @@ static void expire_in_encrypted(struct mirror *m)
         CLI_AUTO_JSON struct vs_json *response = copy_trash_ask(m->target.library.mount, &q);
 
         if (vs_json_get(response, "is_collecting") == NULL || mirror_check_lost_disk(m))
+            return;
+        if (mirror_encrypted_has_failing_bucket(m->encrypted))
             return;
     }
 }

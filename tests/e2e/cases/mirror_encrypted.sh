@@ -82,6 +82,7 @@ xfs_io -x -c shutdown "$usb"
 await "$PATIENCE_S" test ! -e /proc/$run/root
 refute wait $run
 jq -c .failed "$WORK/report" | finds 'its disk has failed, or was unplugged'
+refute grep "cannot be read" "$WORK/warnings"
 equal "failed files" "$(jq '[.failed[].path | select(test("new-"))] | length' "$WORK/report")" 1
 plug BLUE
 mirror 0 .complete true "$home" "$usb"
