@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define UPLOAD_BYTES_PER_S  5000000 /* for an estimate: 40 Mbit/s */
-#define UPLOAD_FILES_PER_S  10      /* Each waits for several requests in turn. */
+#define UPLOAD_FILES_PER_S  50      /* Twelve at once, and each waits for two requests in turn. */
 #define ONLY_ENCRYPTED_TEXT "--key-file and --prepare need an encrypted mirror; see --encrypt"
 #define PASSES_MAX          100
 #define TIME_S_MAX          (INT64_C(36500) * 86400)
@@ -20,6 +20,7 @@
 struct command {
     struct mirror mirror;
     struct mirror_sources sources;
+    struct mirror_encrypted *library;      /* `mirror.encrypted` */
     const char *destination;               /* the last operand */
     struct vs_json *events[MIRROR_EVENTS]; /* with --json */
     struct vs_json *restore;               /* with --json and --restore */
@@ -194,6 +195,19 @@ static void announce_first_upload(const struct mirror *m)
                    (double)bytes_per_s * 8 / 1e6);
 }
 
+/* Returns the exit code. */
+static int open_pass(struct command *c)
+{
+    struct mirror *m = &c->mirror;
+
+    if (mirror_open_source(m) != 0)
+        return 1;
+    if (c->library == NULL)
+        return mirror_open_destination(m, c->destination);
+    return mirror_encrypted_await(c->library, &is_stopped) ||
+           mirror_open_destination(m, MIRROR_ENCRYPTED_MOUNT);
+}
+
 /* A pass frees space only at its end, so on a full disk another follows as long as that helps. */
 static int update(struct command *c, const struct cli_args *a)
 {
@@ -206,8 +220,7 @@ static int update(struct command *c, const struct cli_args *a)
     for (unsigned pass = 1;; pass++) {
         const uint64_t freed_before = m->removed + m->expired;
 
-        has_run =
-            mirror_open(m, m->encrypted != NULL ? MIRROR_ENCRYPTED_MOUNT : c->destination) == 0;
+        has_run = open_pass(c) == 0;
         if (has_run && pass == 1 && mirror_is_in_bucket(c->destination))
             announce_first_upload(m);
         code = has_run ? mirror_run(m) : 1;
@@ -228,16 +241,19 @@ static int update_encrypted(struct command *c, const struct cli_args *a)
     struct mirror_encrypted library;
     int code = mirror_encrypted_open(&library, a, c->destination, c->sources.top);
 
-    c->mirror.encrypted = &library;
+    c->mirror.encrypted = c->library = &library;
     c->mirror.is_called_off = library.is_in_use;
+    if (code == 0 && a->prepare)
+        code = mirror_encrypted_await(&library, NULL);
     if (code != 0) {
         record_outcome(c, false, code);
     } else if (!a->prepare) {
         code = update(c, a);
-        mirror_encrypted_report(&library);
+        if (!library.is_starting)
+            mirror_encrypted_report(&library);
     }
     mirror_encrypted_close(&library);
-    c->mirror.encrypted = NULL;
+    c->mirror.encrypted = c->library = NULL;
     return code;
 }
 

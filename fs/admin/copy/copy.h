@@ -85,6 +85,8 @@ struct copy {
     void (*report)(struct copy *c, enum copy_event event, const char *path, const char *text);
     /* Whether the scan takes `name` in `dir`, which is open as `fd`. NULL: it takes all. */
     bool (*selects)(struct copy *c, struct copy_entry *dir, int fd, const char *name);
+    /* Whether it has filled `ret`, so that `dir` need not be read. It may be NULL. */
+    bool (*recalls)(struct copy *c, const struct copy_entry *dir, struct copy_names *ret);
     void (*tick)(struct copy *c); /* several times a second */
     atomic_bool *is_stopped;      /* set by a signal, or by an error that would repeat */
 
@@ -112,6 +114,8 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count);
 int copy_scan(struct copy *c);
 int copy_run(struct copy *c);
 void copy_close(struct copy *c);
+/* For a mirror, which gives copy_open_roots() only its source. Returns the exit code. */
+int copy_open_destination(struct copy *c, const char *path);
 /* Drop the entries, so that another scan can follow. */
 void copy_forget_scan(struct copy *c);
 

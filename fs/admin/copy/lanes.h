@@ -12,7 +12,7 @@
 #define COPY_LANES_MAX   64
 #define COPY_SMALL_LANES 12
 #define COPY_SMALL_BYTES (4u << 20) /* Larger files would only compete for the disks. */
-#define COPY_FEW_FILES   50         /* gain nothing from more lanes, and are stored in their order */
+#define COPY_FEW_FILES   50 /* gain nothing from more lanes, and are stored in their order */
 
 struct copy_entry;
 

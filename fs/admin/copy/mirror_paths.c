@@ -204,19 +204,29 @@ static int replace_file(int state, const struct vs_buf *text)
     return r;
 }
 
+static bool is_stored(int state, const struct vs_buf *text)
+{
+    struct vs_buf stored = { 0 };
+    struct stat st;
+    bool is_same;
+
+    if (fstatat(state, FILE_NAME, &st, AT_SYMLINK_NOFOLLOW) < 0 || (size_t)st.st_size != text->len)
+        return false;
+    is_same = read_file(state, &stored) == 0 && stored.len == text->len &&
+              memcmp(stored.data, text->data, text->len) == 0;
+    vs_buf_close(&stored);
+    return is_same;
+}
+
 int mirror_paths_save(struct mirror_paths *p, int state)
 {
-    struct vs_buf text = { 0 }, stored = { 0 };
-    bool is_current;
+    struct vs_buf text = { 0 };
     int r;
 
     sort_and_merge(p);
     r = encode(p, &text);
-    is_current = r == 0 && read_file(state, &stored) == 0 && stored.len == text.len &&
-                 memcmp(stored.data, text.data, text.len) == 0;
-    if (r == 0 && !is_current)
+    if (r == 0 && !is_stored(state, &text))
         r = replace_file(state, &text);
     vs_buf_close(&text);
-    vs_buf_close(&stored);
     return r;
 }

@@ -133,7 +133,7 @@ static int compare_names(const void *a, const void *b)
                   listing_name(*(const struct listing_record *const *)b));
 }
 
-static int sort_names(struct copy_names *n)
+int copy_names_sort(struct copy_names *n)
 {
     for (size_t at = 0; at < n->records.len;) {
         const struct listing_record *record = listing_next(&n->records, &at);
@@ -164,7 +164,7 @@ int copy_names_read(const struct copy_library *library, int fd, enum copy_descri
     }
     if (r < 0)
         r = read_directory(fd, q.wants_origins && !is_in_library, &ret->records);
-    return r < 0 ? r : sort_names(ret);
+    return r < 0 ? r : copy_names_sort(ret);
 }
 
 void copy_names_close(struct copy_names *n)

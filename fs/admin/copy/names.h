@@ -25,6 +25,8 @@ struct copy_names {
  * after a failure. Returns 0 or a negative errno. */
 int copy_names_read(const struct copy_library *library, int fd, enum copy_description description,
                     struct copy_names *ret);
+/* Fill `sorted` from `records`, for names that were not read. */
+int copy_names_sort(struct copy_names *n);
 void copy_names_close(struct copy_names *n);
 /* Return the status of a described file, as far as a mirror compares it. */
 struct stat copy_names_stat(const struct listing_record *file);

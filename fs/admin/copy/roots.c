@@ -1,4 +1,5 @@
 /* roots: the directories of a copy, and the boundaries that it does not cross. */
+#include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "common/os/device.h"
 #include "common/os/free_space.h"
@@ -345,6 +346,15 @@ int copy_open_roots(struct copy *c, const char *const *paths, unsigned count)
         if (flock(c->sources[i].fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
             code = cli_fail("%s: another import, export or mirror is using it", c->sources[i].path);
     return code;
+}
+
+int copy_open_destination(struct copy *c, const char *path)
+{
+    struct copy_root *root = &c->destinations[c->destination_count++];
+
+    VS_ASSERT(c->is_mirror && c->destination_count == 1);
+    return root_open(c, root, path) || check_plain(c, root, c->sources) ||
+           check_ancestors(c, root, root, 1);
 }
 
 static void roots_close(struct copy_root *roots, unsigned *count)

@@ -354,7 +354,9 @@ static int scan_directory(struct copy *c, struct copy_entry *dir)
         entry_fail(c, dir, COPY_SKIPPED, "a btrfs snapshot; to copy it, name it as a source");
         return 0;
     }
-    r = fd < 0 ? fd : copy_names_read(&c->library, fd, c->description, &names);
+    r = fd < 0 ? fd : 0;
+    if (r == 0 && (c->recalls == NULL || !c->recalls(c, dir, &names)))
+        r = copy_names_read(&c->library, fd, c->description, &names);
     if (r < 0)
         entry_fail(c, dir, COPY_LEFT, strerror(-r));
     for (size_t i = 0; r == 0 && code == 0 && i < names.count; i++)

@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/mirror/mirror_content.h"
 #include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -365,20 +366,12 @@ static void end_hold_of_backup(struct mirror *m)
         mirror_expire(m);
 }
 
-/* Returns the exit code. */
-static int claim_names(struct mirror *m)
-{
-    if (!mirror_claim_names(m))
-        return cli_fail("too many files for one run; mirror one directory at a time");
-    return 0;
-}
-
 int mirror_run(struct mirror *m)
 {
-    if (claim_names(m) != 0)
+    if (mirror_claim_names(m) != 0)
         return 1;
     save_settings(m);
-    if (mirror_move_directories(m) && (mirror_scan_target_again(m) != 0 || claim_names(m) != 0))
+    if (mirror_move_directories(m) != 0)
         return 1;
     mirror_settle_left_out(m);
     save_paths(m, false);

@@ -2,7 +2,7 @@
  * docs/reference/COPYING.md states its guarantees.
  *
  * Each copy has the identity of its source in an attribute, so a run needs only the two scans.
- * Happy path: mirror_open() checks that the two sides belong together. mirror_run() first adds:
+ * Happy path: opening checks that the two sides belong together. mirror_run() first adds:
  * new content goes to a free path, or waits in a staging directory. Only then, and only without an
  * hold, does it rename, replace and delete; only whole directories are renamed first.
  * Failure: a file that fails keeps its earlier copies.
@@ -81,7 +81,8 @@ struct mirror {
     void (*report)(struct mirror *m, enum mirror_event event, const char *path, const char *text);
 
     struct copy_root named; /* SOURCE as the user gave it, which is identified and recorded */
-    struct copy source;     /* Its source is the directory that is read. */
+    char identity[MIRRORS_IDENTITY_BYTES]; /* of `named` */
+    struct copy source;                    /* Its source is the directory that is read. */
     struct copy target; /* Its source is the destination; its library is that of the destination. */
     const struct copy_entry *examined; /* the last directory that mirror_selects() has seen */
     struct mirror_mark mark;
@@ -96,8 +97,9 @@ struct mirror {
     int root, state, stage; /* the destination, COPY_MIRROR_DIRECTORY, and the staging directory */
     char kept[64];          /* this run's directory for old files, below `state`, or "" */
     const char *_Atomic hold; /* why nothing may be deleted, or NULL */
-    bool has_failed;        /* An error concerns more than one file, so nothing may be deleted. */
+    bool has_failed;          /* An error concerns more than one file, so nothing may be deleted. */
     struct mirror_freeze freeze;
+    struct mirror_recall *recall;         /* see mirror_move.c */
     uint64_t frozen;                      /* obsolete copies that stay for that */
     struct mirror_file *files;            /* by the number of an entry of `source` */
     struct mirror_name *names, *by_inode; /* the same for `target` */
@@ -106,11 +108,13 @@ struct mirror {
     _Atomic uint64_t verified;
 };
 
-/* These return the exit code. Pair mirror_open() with mirror_close(), also after a failure. */
-int mirror_open(struct mirror *m, const char *destination);
+/* These three are called in turn, and return the exit code. Call mirror_close() also after a
+ * failure. The first already scans the source if the `encrypted` library is still starting. */
+int mirror_open_source(struct mirror *m);
+int mirror_open_destination(struct mirror *m, const char *path);
 int mirror_run(struct mirror *m);
 void mirror_close(struct mirror *m);
-/* In place of mirror_open() and mirror_run(): check the mirror at `path` without its library. */
+/* In place of these: check the mirror at `path` without its library. */
 int mirror_verify_alone(struct mirror *m, const char *path);
 /* Let the status of the library show a run that was "refused", has "failed" or found its disk
  * "full". NULL takes that back. It concerns all disks that take turns at `destination`. */
@@ -130,8 +134,6 @@ const char *mirror_destination(const struct mirror *m);
 int mirror_fail_absent(const char *path);
 /* Set `hold`, or add to `freeze`, if the source gives a reason now. */
 void mirror_check_hold(struct mirror *m);
-/* Read the destination and its list of paths again, and drop the claims. Returns the exit code. */
-int mirror_scan_target_again(struct mirror *m);
 
 /* ---- mirror.c ---- */
 
@@ -146,8 +148,10 @@ void mirror_report_if_not_own(struct mirror *m, const struct mirror_name *n);
 
 /* ---- mirror_claim.c ---- */
 
-/* Allocate `files` and `names`, and decide the claim of each name. False: out of memory. */
-bool mirror_claim_names(struct mirror *m);
+/* Allocate `files` and `names`, and decide the claim of each name. Returns the exit code. */
+int mirror_claim_names(struct mirror *m);
+/* Free them, and `paths`. */
+void mirror_forget_claims(struct mirror *m);
 /* Save the list of paths. Unless `is_final`, it also claims the names that the run may create. */
 int mirror_save_paths(const struct mirror *m, bool is_final);
 /* Return what the source has at this path, or NULL. */
@@ -155,8 +159,8 @@ struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path)
 
 /* ---- mirror_move.c ---- */
 
-/* Rename the copies of renamed directories. Returns whether the destination may have changed. */
-bool mirror_move_directories(struct mirror *m);
+/* Rename the copies of renamed directories, and then scan and claim anew. Returns the exit code. */
+int mirror_move_directories(struct mirror *m);
 
 /* ---- mirror_add.c and mirror_preview.c ---- */
 
@@ -166,24 +170,11 @@ void mirror_preview(struct mirror *m);
 /* ---- mirror_snapshot.c ---- */
 
 /* Point `source` to a snapshot of now, if the library has any. Returns the exit code. */
-int mirror_open_snapshot(struct mirror *m, const char *identity);
+int mirror_open_snapshot(struct mirror *m);
 /* Translate an error of reading the source. -EBUSY: the file was changed, and the trash does not
  * record it; -ENODATA: its content has yielded; -ECANCELED: the whole snapshot is gone, and the run
  * must end. */
 int mirror_snapshot_error(struct mirror *m, int error);
-
-/* ---- mirror_content.c ---- */
-
-void mirror_report(struct mirror *m, enum mirror_event event, const struct copy *side,
-                   const struct copy_entry *e, const char *text);
-/* Return the name of the destination with the path of the source's `e`, or NULL. */
-struct mirror_name *mirror_twin(const struct mirror *m, const struct copy_entry *e);
-/* Returns 1 if the copy is inexact (MIRROR_INEXACT). */
-int mirror_attributes(int from, const struct stat *st, int to, char why[VS_WHY_BYTES]);
-/* Whether the scans have shown that mirror_attributes() would change nothing of `n`. */
-bool mirror_has_same_attributes(const struct copy_entry *e, const struct mirror_name *n);
-/* Keep the earlier copies of a file of the source, and whatever has its paths. */
-void mirror_keep_copies(struct mirror *m, const struct copy_entry *file);
 
 /* ---- mirror_kept.c ---- */
 

@@ -42,14 +42,26 @@ static void write_in_lane(void *arg, unsigned lane, struct copy_entry *file)
     mirror_fetch_write(&a->fetches[lane]);
 }
 
+static bool is_idle(struct adding *a, unsigned lane)
+{
+    VS_LOCK_SCOPE(&a->lock);
+
+    return a->lanes.workers[lane].file == NULL;
+}
+
+static void finish_written(struct adding *a)
+{
+    for (unsigned i = 0; i < COPY_SMALL_LANES; i++)
+        if (a->fetches[i].entry != NULL && is_idle(a, i))
+            finish_fetch(&a->fetches[i]);
+}
+
 static void stop_lanes(struct adding *a)
 {
     if (a->lanes.count == 0)
         return;
     copy_lanes_stop(&a->lanes);
-    for (unsigned i = 0; i < COPY_SMALL_LANES; i++)
-        if (a->fetches[i].entry != NULL)
-            finish_fetch(&a->fetches[i]);
+    finish_written(a);
 }
 
 /* Returns whether any runs. */
@@ -122,6 +134,7 @@ static void add_file(struct adding *a, struct copy_entry *file)
             give_to_lane(a, &f);
             return;
         }
+        finish_written(a); /* They need not wait for a large file. */
         mirror_fetch_write(&f);
     }
     finish_fetch(&f);

@@ -2,6 +2,7 @@
  * for the next run (fs/admin/copy/mirror_paths.h). */
 #include "common/base/cleanup.h"
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_content.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include <dirent.h>
 #include <string.h>
@@ -130,7 +131,7 @@ static void claim_name(struct mirror *m, const struct inodes *source, struct mir
     n->claim = mirror_claim_decide(&evidence);
 }
 
-bool mirror_claim_names(struct mirror *m)
+static bool claim_names(struct mirror *m)
 {
     struct inodes source = { 0 };
 
@@ -151,6 +152,21 @@ bool mirror_claim_names(struct mirror *m)
         claim_name(m, &source, &m->names[e->number]);
     free(source.numbers);
     return true;
+}
+
+int mirror_claim_names(struct mirror *m)
+{
+    if (!claim_names(m))
+        return cli_fail("too many files for one run; mirror one directory at a time");
+    return 0;
+}
+
+void mirror_forget_claims(struct mirror *m)
+{
+    HASH_CLEAR(hh, m->by_inode);
+    free(vs_take(&m->files));
+    free(vs_take(&m->names));
+    mirror_paths_close(&m->paths);
 }
 
 /* ---- recording ---- */

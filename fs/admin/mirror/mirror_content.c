@@ -67,7 +67,8 @@ static int fail(struct mirror_fetch *f, int error, const char *what)
     return vs_explain(error, f->why, "%s: %s", what, strerror(-error));
 }
 
-static int read_content(struct mirror_fetch *f, int from, int to, struct vs_buf *digests, bool is_limited)
+static int read_content(struct mirror_fetch *f, int from, int to, struct vs_buf *digests,
+                        bool is_limited)
 {
     const struct copy_meter meter = { .is_stopped = f->m->source.is_stopped,
                                       .bytes_per_s = is_limited ? f->bytes_per_s : 0 };

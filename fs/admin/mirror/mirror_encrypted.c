@@ -165,9 +165,11 @@ static int enter_namespace(const struct mirror_encrypted *e)
 }
 
 /* The mount has timeouts for the bucket, and exits if it cannot start. */
-static bool await_mount(struct mirror_encrypted *e)
+static bool await_mount(struct mirror_encrypted *e, const atomic_bool *is_stopped)
 {
     while (!mount_point_is_ours(MIRROR_ENCRYPTED_MOUNT)) {
+        if (is_stopped != NULL && *is_stopped)
+            return false;
         if (waitpid(e->mount, NULL, WNOHANG) != 0) {
             e->mount = 0;
             return false;
@@ -177,10 +179,9 @@ static bool await_mount(struct mirror_encrypted *e)
     return true;
 }
 
-static int mount_library(struct mirror_encrypted *e, bool is_new)
+static int start_mount(struct mirror_encrypted *e, bool is_new)
 {
     const bool only_reads = e->args->restore || e->args->dry_run;
-    const bool is_new_bucket = is_new && mirror_is_in_bucket(e->name);
     const char *const words[] = { "mount",
                                   "-f",
                                   is_new ? "--encrypt" : "--existing",
@@ -194,15 +195,22 @@ static int mount_library(struct mirror_encrypted *e, bool is_new)
                                   e->place,
                                   MIRROR_ENCRYPTED_MOUNT,
                                   NULL };
+
+    clear_log(e);
+    return start_command(e, words, &e->mount);
+}
+
+static int finish_mount(struct mirror_encrypted *e, bool is_new, const atomic_bool *is_stopped)
+{
+    const bool is_new_bucket = is_new && mirror_is_in_bucket(e->name);
     const char *const keep[] = { "trash", "config", TRASH_DAYS, "--mount", MIRROR_ENCRYPTED_MOUNT,
                                  NULL };
 
-    clear_log(e);
-    if (start_command(e, words, &e->mount) != 0)
-        return 1;
-    if (await_mount(e))
+    if (await_mount(e, is_stopped))
         return is_new_bucket && !run_command(e, keep) ? fail_with_log(e, "cannot set its trash")
                                                       : 0;
+    if (e->mount != 0)
+        return cli_fail("interrupted");
     if (!is_new)
         return fail_with_log(e, "cannot mount its library; nothing was changed");
     if (!is_new_bucket)
@@ -251,6 +259,12 @@ static int identify(struct mirror_encrypted *e, const char *destination, const c
     return 0;
 }
 
+/* `code` is that of the mount. */
+static int remember(const struct mirror_encrypted *e, int code)
+{
+    return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
+}
+
 int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path)
 {
@@ -276,8 +290,22 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
         return 1;
     code = recovers ? recover_metadata(e) : 0;
     if (code == 0)
-        code = mount_library(e, is_new);
-    return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
+        code = start_mount(e, is_new);
+    e->is_starting = code == 0 && !is_new && !recovers && !e->has_typed_key;
+    if (e->is_starting)
+        return 0;
+    return remember(e, code || finish_mount(e, is_new, NULL));
+}
+
+int mirror_encrypted_await(struct mirror_encrypted *e, const atomic_bool *is_stopped)
+{
+    int code;
+
+    if (!e->is_starting)
+        return 0;
+    code = finish_mount(e, false, is_stopped);
+    e->is_starting = code != 0;
+    return remember(e, code);
 }
 
 static const struct vs_json *only_node(const struct vs_json *status)
@@ -335,7 +363,8 @@ void mirror_encrypted_report(const struct mirror_encrypted *e)
     /* A deletion hold that stays is only a notice. Here nobody would see that it takes space. */
     if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
         return;
-    /* Without its only node, the library reports all files as unreadable. They may well be intact. */
+    /* Without its only node, the library reports all files as unreadable. They may well be intact.
+     */
     if (cli_state_is(only_node(status), "down")) {
         if (mirror_is_in_bucket(e->name))
             (void)cli_fail("warning: %s: %s", e->name, cli_text(only_node(status), "why"));
@@ -350,10 +379,22 @@ void mirror_encrypted_report(const struct mirror_encrypted *e)
                    cli_quote(e->data, data));
 }
 
+/* No other namespace has this mount, so it ends with the unmount. */
+static bool unmount(void)
+{
+    int r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
+
+    for (unsigned tries = 0; r == -EBUSY && tries < MOUNT_POINT_BUSY_TRIES; tries++) {
+        usleep(MOUNT_POINT_BUSY_PAUSE_US);
+        r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
+    }
+    return r == 0;
+}
+
 void mirror_encrypted_close(struct mirror_encrypted *e)
 {
     if (e->mount != 0) {
-        if (!run_command(e, (const char *const[]){ "umount", MIRROR_ENCRYPTED_MOUNT, NULL }))
+        if (e->is_starting || !unmount())
             (void)kill(e->mount, SIGTERM);
         (void)vs_child_wait(e->mount);
         e->mount = 0;

@@ -346,18 +346,22 @@ static int scan_both(struct mirror *m)
     pthread_t thread;
     int code;
 
-    m->target.description = COPY_WITH_ORIGINS;
     if (vs_thread_start(&thread, scan_target, &scan) < 0)
         return cli_fail("cannot start a thread");
-    code = copy_scan(&m->source);
+    code = m->source.first == NULL ? copy_scan(&m->source) : 0;
     pthread_join(thread, NULL);
     return code || scan.code;
 }
 
-int mirror_open(struct mirror *m, const char *destination)
+static int choose_moment(struct mirror *m)
+{
+    mirror_check_hold(m);
+    return mirror_open_snapshot(m);
+}
+
+int mirror_open_source(struct mirror *m)
 {
     const char *source = m->sources->top;
-    char identity[MIRRORS_IDENTITY_BYTES];
     int r;
 
     m->named.fd = m->state = m->stage = -1;
@@ -369,43 +373,35 @@ int mirror_open(struct mirror *m, const char *destination)
                                .report = on_target_event,
                                .is_stopped = m->source.is_stopped,
                                .lock = PTHREAD_MUTEX_INITIALIZER };
-    if (copy_open_roots(&m->source, (const char *[]){ source, destination }, 2) != 0)
+    if (copy_open_roots(&m->source, &source, 1) != 0)
         return 1;
     m->named.path = strdup(m->source.sources->path);
     m->named.fd = fcntl(m->source.sources->fd, F_DUPFD_CLOEXEC, 0);
-    r = m->named.path != NULL ? mirror_identity(m->named.fd, identity) : -ENOMEM;
+    r = m->named.path != NULL ? mirror_identity(m->named.fd, m->identity) : -ENOMEM;
     if (r < 0)
         return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
-    if (open_target(m, identity) != 0 || pair(m, identity) != 0)
+    if (m->encrypted == NULL || !m->encrypted->is_starting)
+        return 0;
+    return choose_moment(m) || copy_scan(&m->source);
+}
+
+int mirror_open_destination(struct mirror *m, const char *path)
+{
+    const bool is_source_scanned = m->source.first != NULL;
+
+    if (copy_open_destination(&m->source, path) != 0)
         return 1;
-    mirror_check_hold(m);
-    return mirror_open_snapshot(m, identity) || scan_both(m);
-}
-
-static void forget_claims(struct mirror *m)
-{
-    HASH_CLEAR(hh, m->by_inode);
-    free(vs_take(&m->files));
-    free(vs_take(&m->names));
-    mirror_paths_close(&m->paths);
-}
-
-int mirror_scan_target_again(struct mirror *m)
-{
-    int r;
-
-    forget_claims(m);
-    copy_forget_scan(&m->target);
-    r = mirror_paths_load(m->state, &m->paths);
-    if (r < 0)
-        return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s", m->target.sources->path,
-                        strerror(-r));
-    return copy_scan(&m->target);
+    if (open_target(m, m->identity) != 0 || pair(m, m->identity) != 0)
+        return 1;
+    if (!is_source_scanned && choose_moment(m) != 0)
+        return 1;
+    m->target.description = COPY_WITH_ORIGINS;
+    return scan_both(m);
 }
 
 void mirror_close(struct mirror *m)
 {
-    forget_claims(m);
+    mirror_forget_claims(m);
     vs_json_free(vs_take(&m->record));
     mirror_freeze_close(&m->freeze);
     free(vs_take(&m->named.path));

@@ -1,6 +1,7 @@
 /* mirror_preview: reports what a run would do with the names of the destination, once
  * mirror_fetch() has looked for the copy of each file. It changes nothing. */
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_content.h"
 
 /* A copy that has an obsolete name is renamed. */
 static void preview_place(struct mirror *m, const struct copy_entry *e)

@@ -237,7 +237,6 @@ int mirror_record_begin(struct mirror *m, const struct vs_json *old)
         vs_json_set_text(j, "encrypted", m->encrypted->id);
     if (m->takes_turns)
         vs_json_set_u64(j, "takes_turns", 1);
-    m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
     if (is_on_disk) /* A library that stays mounted scrubs itself, and a bucket's reads cost money.
                      */
         m->share = mirror_share_after(cli_number(old, "scrubbed_day"), now_s() / DAY_S);

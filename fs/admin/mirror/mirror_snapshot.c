@@ -1,6 +1,7 @@
 /* mirror_snapshot: makes a run read a snapshot of its source, so that the copy is the state of one
  * moment. A library without a trash has no snapshots, and is read as it is. */
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "fs/admin/mirror/mirror.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include <errno.h>
@@ -10,13 +11,14 @@
 
 #define SNAPSHOTS "%s/.vstack/" SNAPSHOT_DIR_NAME "/"
 
-int mirror_open_snapshot(struct mirror *m, const char *identity)
+int mirror_open_snapshot(struct mirror *m)
 {
     const char *mount = m->source.library.mount;
     char path[3 * CLI_PATH_BYTES], theirs[MIRRORS_IDENTITY_BYTES];
     VS_AUTO_FD int fd = -1;
     int r;
 
+    m->began_ms = (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_MS);
     snprintf(path, sizeof(path), SNAPSHOTS SNAPSHOT_NOW_NAME, mount);
     r = readlink(path, m->snapshot, sizeof(m->snapshot) - 1) < 0 ? -errno : 0;
     if (r == -ENOENT)
@@ -27,7 +29,7 @@ int mirror_open_snapshot(struct mirror *m, const char *identity)
         fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         r = fd < 0 ? -errno : mirror_identity(fd, theirs);
     }
-    if (r < 0 || strcmp(theirs, identity) != 0)
+    if (r < 0 || strcmp(theirs, m->identity) != 0)
         return cli_fail("%s: cannot open its snapshot: %s; run the command again", m->named.path,
                         r < 0 ? strerror(-r) : "the directory was replaced");
     if (dup3(fd, m->source.sources->fd, O_CLOEXEC) < 0)

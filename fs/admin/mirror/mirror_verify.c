@@ -3,6 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/list.h"
 #include "fs/admin/mirror/mirror.h"
+#include "fs/admin/mirror/mirror_content.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -134,7 +134,7 @@ vs backup "$WORK/old-metadata" --mount "$offsite"
 make_bytes "$offsite/unknown" "$MIB"
 MNT=$offsite DATA=$data vs_umount
 vs restore --set-aside "$WORK/old-metadata" --data "$data"
-"$VSTACKFS" mirror "$home" "$bucket-2" 2>&1 | tee "$WORK/warnings" || :
+mirror 0 .complete true "$home" "$bucket-2"
 finds 'keeps its deletion hold' <"$WORK/warnings"
 MNT=$home DATA=$home.data vs_umount
 

@@ -117,6 +117,20 @@ check_destination() {
     run '[0,15,1]'
     [ "$dest" != "$usb" ] || exists "$usb"/.vstackfs-mirror/kept/*/Photos/album-3/added
     is_equal
+
+    echo "== folders move into folders that had only files"
+    mkdir "$MNT"/Photos/{a,b,c,d,e}
+    for name in a b c d e; do echo $name >"$MNT/Photos/$name/file"; done
+    run '[5,0,0]'
+    mkdir "$MNT/Photos/d/new"
+    mv "$MNT/Photos/a" "$MNT/Photos/b/a"
+    mv "$MNT/Photos/c" "$MNT/Photos/d/new/c"
+    mv "$MNT/Photos/e" "$MNT/Photos/f"
+    run '[0,3,0]'
+    equal "foreign names" "$(jq -c .foreign "$WORK/report")" '[]'
+    is_equal
+    rm -r "$MNT"/Photos/{b,d,f}
+    run '[0,0,5]'
 }
 
 echo "== to a disk"
