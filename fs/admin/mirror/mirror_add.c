@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "fs/admin/copy/lanes.h"
 #include "fs/admin/mirror/mirror_content.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include <dirent.h>
 #include <stdlib.h>
 
@@ -143,7 +144,7 @@ static void add_file(struct adding *a, struct copy_entry *file)
 /* The check forks, and the child would flush the files that the lanes are writing. */
 static bool has_lost_disk(struct adding *a)
 {
-    if (a->m->encrypted == NULL)
+    if (a->m->encrypted == NULL || mirror_is_in_bucket(a->m->encrypted->name))
         return false;
     stop_lanes(a);
     return mirror_check_lost_disk(a->m);

@@ -22,16 +22,20 @@ has_files() {
     [ "$(find "$2" -type f -name "$3" | wc -l)" -ge "$1" ]
 }
 start_run() {
-    "$VSTACKFS" mirror --json "$@" >"$WORK/report" 2>"$WORK/warnings" </dev/null &
+    "$VSTACKFS" mirror "$@" >"$WORK/report" 2>"$WORK/warnings" </dev/null &
     run=$! inside=/proc/$!/root/run/vstack-mirror
 }
 kill_run() {
     kill -KILL "$@" "$run"
     wait "$run" 2>/dev/null || :
 }
-await_failure() {
-    await "$PATIENCE_S" test ! -e "/proc/$run/root"
-    refute wait "$run"
+await_unmount() {
+    await "$PATIENCE_S" flock -n "$(echo "$home".data/mirrors/*/data/lock)" true
+}
+# The rate limit keeps the run going.
+await_new_copy() {
+    await "$PATIENCE_S" test -d "$inside/Photos"
+    await "$PATIENCE_S" has_files $(($(find "$inside/Photos" -type f | wc -l) + 1)) "$inside/Photos" '*'
 }
 
 new_library "$home"
@@ -77,21 +81,24 @@ s3_faults '{"hang": true}'
 await "$PATIENCE_S" has_files 12 "$inside/.vstackfs-mirror/staged" '*.part'
 kill_run "$(pgrep -P "$run")"
 s3_faults '{}'
-await "$PATIENCE_S" flock -n "$(echo "$home".data/mirrors/*/data/lock)" true
+await_unmount
 
-echo "== it fills up during a run"
-start_run --bwlimit 400K "$home" "$bucket"
-await "$PATIENCE_S" has_files 30 "$inside/Photos" '*'
+echo "== it fills up during a run, which is then killed, because each further file would wait for space"
+start_run --bwlimit 100K "$home" "$bucket"
+await_new_copy
 s3_faults '{"full": true}'
-await_failure
+await "$PATIENCE_S" grep -q 'failed: .*No space left' "$WORK/report"
+kill_run
 s3_faults '{}'
+await_unmount
 
 echo "== it stays down: the run ends, and calls no file unreadable"
-start_run --bwlimit 400K "$home" "$bucket"
-await "$PATIENCE_S" has_files 50 "$inside/Photos" '*'
+start_run --bwlimit 300K "$home" "$bucket"
+await_new_copy
 s3_faults '{"revoked": true}'
-await_failure
-cat "$WORK/warnings"
+await "$PATIENCE_S" test ! -e "/proc/$run/root"
+refute wait "$run"
+finds 'refuses the keys' <"$WORK/warnings"
 refute grep 'cannot be read' "$WORK/warnings"
 s3_faults '{}'
 
