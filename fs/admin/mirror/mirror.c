@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/mirror/mirror_content.h"
 #include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -42,7 +43,7 @@ bool mirror_check_lost_disk(struct mirror *m)
 {
     if (!m->has_lost_disk && m->encrypted != NULL && mirror_encrypted_has_lost_disk(m->encrypted)) {
         m->has_lost_disk = true;
-        fail_run(m, "its disk has failed, or was unplugged", -EIO);
+        fail_run(m, MIRROR_LOST_DISK_TEXT, -EIO);
     }
     return m->has_lost_disk;
 }
@@ -167,8 +168,7 @@ static int place_file(struct mirror *m, const struct copy_entry *e)
     return 0;
 }
 
-/* A path that is still taken is no error before the last pass. */
-static void place(struct mirror *m, struct copy_entry *e, bool is_last)
+void mirror_place(struct mirror *m, struct copy_entry *e, bool is_last)
 {
     const struct mirror_name *twin = mirror_twin(m, e);
     int r;
@@ -189,7 +189,7 @@ static void place(struct mirror *m, struct copy_entry *e, bool is_last)
 static void place_all(struct mirror *m, bool is_last)
 {
     for (struct copy_entry *e = m->source.first->next; e != NULL; e = e->next)
-        place(m, e, is_last);
+        mirror_place(m, e, is_last);
 }
 
 static void add_all(struct mirror *m)
@@ -197,18 +197,7 @@ static void add_all(struct mirror *m)
     m->source.first->state = COPY_DONE;
     if (!m->is_dry_run)
         update_directory(m, m->source.first, false);
-    for (struct copy_entry *e = m->source.first->next;
-         e != NULL && !*m->source.is_stopped && !m->has_lost_snapshot; e = e->next) {
-        const uint64_t failed_before = m->events[MIRROR_FAILED];
-
-        if (!S_ISDIR(e->mode) && e->first_link == e && e->state != COPY_FAILED)
-            mirror_fetch(m, e);
-        if (m->events[MIRROR_FAILED] > failed_before && mirror_check_lost_disk(m))
-            return;
-        /* The others may be renames. */
-        if (m->files[e->first_link->number].found == NULL && !m->is_dry_run)
-            place(m, e, false);
-    }
+    mirror_add_all(m);
 }
 
 /* ---- removing names ---- */
@@ -377,20 +366,12 @@ static void end_hold_of_backup(struct mirror *m)
         mirror_expire(m);
 }
 
-/* Returns the exit code. */
-static int claim_names(struct mirror *m)
-{
-    if (!mirror_claim_names(m))
-        return cli_fail("too many files for one run; mirror one directory at a time");
-    return 0;
-}
-
 int mirror_run(struct mirror *m)
 {
-    if (claim_names(m) != 0)
+    if (mirror_claim_names(m) != 0)
         return 1;
     save_settings(m);
-    if (mirror_move_directories(m) && (mirror_scan_target_again(m) != 0 || claim_names(m) != 0))
+    if (mirror_move_directories(m) != 0)
         return 1;
     mirror_settle_left_out(m);
     save_paths(m, false);
