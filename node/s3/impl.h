@@ -183,11 +183,10 @@ void s3_explain(const struct s3_call *c, char why[VS_WHY_BYTES]);
 struct s3_identity {
     struct vs_id cluster, store;
     bool is_removed; /* see node/store/removed_mark.h */
-    int version;
+    int version;     /* see node/store/store_version.h; release 1.2 raises it to 2 */
 };
-#define S3_IDENTITY_FIRST  1
-#define S3_IDENTITY_RAISED 3 /* node/store/store_version.h; release 1.2 raises it to 2 */
-#define S3_IDENTITY_BYTES  256
+enum { S3_IDENTITY_FIRST = 1, S3_IDENTITY_RAISED = 3 };
+#define S3_IDENTITY_BYTES 256
 int s3_identity_from_text(const char *text, struct s3_identity *ret);
 int s3_store_set_removed(struct chunk_store *base, bool is_removed);
 int s3_store_raise_version(struct chunk_store *base);

@@ -95,7 +95,7 @@ class Rooms:
         with open(os.path.join(root, "layers.mk"), encoding="utf-8") as f:
             self.order = re.findall(r"^ROOMS \+= (\S+)$", f.read(), re.M)
         with open(os.path.join(root, "ARCHITECTURE.md"), encoding="utf-8") as f:
-            cells = re.findall(r"^\| (`[a-z0-9/]+`(?:, `[a-z0-9/]+`)*) \|", f.read(), re.M)
+            cells = re.findall(r"^\| (`[a-z0-9_/]+`(?:, `[a-z0-9_/]+`)*) \|", f.read(), re.M)
         groups = re.findall(r"`(.*?)`", " ".join(cells))
         pairs = {(g, room) for g in groups for room in self.order if f"{room}/".startswith(f"{g}/")}
         if sorted(room for _, room in pairs) != sorted(set(self.order)) or {g for g, _ in pairs} != set(groups):
