@@ -159,7 +159,7 @@ struct copy_entry *mirror_source_entry(const struct mirror *m, const char *path)
 
 /* ---- mirror_move.c ---- */
 
-/* Rename the copies of renamed directories, and then scan and claim anew. Returns the exit code. */
+/* Rename the copies of renamed directories, then scan and claim again. Returns the exit code. */
 int mirror_move_directories(struct mirror *m);
 
 /* ---- mirror_add.c and mirror_preview.c ---- */
