@@ -55,6 +55,7 @@ struct trash_seal {
 /* The attribute of the root that writers read before a commit. It begins with a time (u64). */
 #define TRASH_SEAL_XATTR     NS_WRITERS_XATTR ".seal"
 #define TRASH_SEAL_TAG_SHIFT 16
+#define TRASH_SEAL_TAG_MASK  (UINT32_MAX << TRASH_SEAL_TAG_SHIFT)
 
 /* Return the bits in the flags of a SWAP that say which time its writer has found there. */
 static inline uint32_t trash_seal_tag(uint64_t time_ns)

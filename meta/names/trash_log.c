@@ -182,7 +182,7 @@ static void outdate_seal(struct ns_tx *tx, struct trash_state *s, const struct n
  * for such commits, but not for those of a mount that is frozen beyond its lease. */
 static bool has_missed_seal(struct ns_tx *tx, const struct ns_entry *e)
 {
-    const uint32_t tag = e->flags >> TRASH_SEAL_TAG_SHIFT << TRASH_SEAL_TAG_SHIFT;
+    const uint32_t tag = e->flags & TRASH_SEAL_TAG_MASK;
     const struct ns_key key =
         ns_key_named(NS_T_XATTR, NS_INO_ROOT, TRASH_SEAL_XATTR, strlen(TRASH_SEAL_XATTR));
     const uint8_t *value;

@@ -33,25 +33,13 @@ static bool may_precede_seal(const struct commit *c, const struct ns_entry *e,
     return !ns_time_before(sealed, stored->mtime) || !ns_time_before(sealed, stored->ctime);
 }
 
-/* Whether the trash may count an addition to a run, and then keep no version. */
-static bool may_continue_run(const struct commit *c, const struct ns_entry *e,
-                             const struct ns_attr *stored)
+/* Only the journal knows whether an addition continues a run, which keeps no version. It always
+ * keeps one for a writer that has missed a seal. */
+static void demand_version(struct commit *c, struct ns_entry *e)
 {
-    const bool is_own = c->w->own_version == c->w->base->version;
-
-    if (stored->version <= 1 || (is_own && !c->w->has_only_added))
-        return false;
-    return (e->keep_times ? vsfs_now(c->fs).s : e->now.s) - stored->mtime.s < RUN_PAUSE_S;
-}
-
-static void demand_version(struct commit *c, struct ns_entry *e, const struct ns_attr *stored)
-{
-    const bool adds = (e->flags & NS_SWAP_ADDS) != 0;
-
-    e->flags &= ~(uint32_t)NS_SWAP_CONTINUES;
-    c->has_only_added = adds && c->w->base->size > 0;
-    if (adds && may_continue_run(c, e, stored))
-        e->flags = NS_SWAP_KEPT_MASK; /* an edit that leaves all data alone */
+    e->flags &= ~(NS_SWAP_CONTINUES | TRASH_SEAL_TAG_MASK);
+    e->flags |= trash_seal_tag(0);
+    c->has_only_added = (e->flags & NS_SWAP_ADDS) != 0 && c->w->base->size > 0;
 }
 
 static int honor_seal(struct commit *c, struct ns_entry *e)
@@ -78,9 +66,13 @@ static int honor_seal(struct commit *c, struct ns_entry *e)
         return 0;
     if (knows_last_seal && w->seal_ns == seal.time_ns && !is_open)
         return 0;
+    if (is_open || knows_last_seal) {
+        demand_version(c, e);
+        return 0;
+    }
     r = get_stored(c, &stored);
-    if (r == 0 && (is_open || knows_last_seal || may_precede_seal(c, e, &stored, &seal)))
-        demand_version(c, e, &stored);
+    if (r == 0 && may_precede_seal(c, e, &stored, &seal))
+        demand_version(c, e);
     return r;
 }
 

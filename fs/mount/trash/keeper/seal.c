@@ -14,6 +14,7 @@
 #define OPEN_NS_MAX  (60 * VS_NS_PER_S)              /* Its mount has died by then. */
 #define REUSE_NS_MAX (TRASH_DAY_S / 2 * VS_NS_PER_S) /* half the shortest retention */
 #define COMMITS_NS   (4 * VS_NS_PER_S)
+#define CLOSING_NS   2 /* so that its time differs from the opened one, even if the clock stands */
 #define TRIES_MAX    9 /* Those for a silent mount outlast its default lease. */
 
 static pthread_mutex_t sealing = PTHREAD_MUTEX_INITIALIZER; /* held in seal_make() */
@@ -34,6 +35,12 @@ static uint64_t ns_of(struct ns_time time)
 static uint64_t now_ns(const struct vsfs *fs)
 {
     return ns_of(vsfs_now(fs));
+}
+
+/* A writer demands a version with the tag of no seal, so a seal must not have that. */
+static uint64_t seal_time(uint64_t time_ns)
+{
+    return time_ns + (trash_seal_tag(time_ns) == trash_seal_tag(0));
 }
 
 int seal_read(struct vsfs *fs, struct seal *ret)
@@ -145,10 +152,10 @@ static int await_all_commits(struct vsfs *fs)
 
 static int seal_try(struct vsfs *fs, uint64_t *ret_cut)
 {
-    const struct seal opened = { .time_ns = now_ns(fs) };
+    const struct seal opened = { .time_ns = seal_time(now_ns(fs)) };
     const struct ns_entry cut = trash_op_seal();
     struct ns_answer answer;
-    struct seal found;
+    struct seal found, closed;
     int r = seal_write(fs, &opened);
 
     if (r == 0)
@@ -163,7 +170,8 @@ static int seal_try(struct vsfs *fs, uint64_t *ret_cut)
     if (found.time_ns != opened.time_ns || !seal_is_open(fs, &found))
         return -EAGAIN;
     *ret_cut = trash_cut_of(&answer);
-    return seal_write(fs, &(struct seal){ .time_ns = now_ns(fs) + 1, .cut = *ret_cut });
+    closed = (struct seal){ .time_ns = seal_time(now_ns(fs) + CLOSING_NS), .cut = *ret_cut };
+    return seal_write(fs, &closed);
 }
 
 /* 1: the last seal is still the present state, because the first commit after it would have made a

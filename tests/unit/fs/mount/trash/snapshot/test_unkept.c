@@ -107,6 +107,36 @@ static void a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now
     srig_check(r, root, "db", "2222");
 }
 
+/* The writer has looked just before another mount has opened the seal. */
+static void hide_seal(void *, struct meta_req *req)
+{
+    if (req->op == META_GETXATTR && req->ino == NS_INO_ROOT)
+        req->status = -ENODATA;
+}
+
+static void now_keeps_a_log_whose_last_append_has_overlapped_the_seal(void **state)
+{
+    struct names_rig *r = srig_start(state);
+    struct file *f;
+    uint64_t root;
+
+    r->fs->meta = meta_twist_new(r->fs->meta);
+    r->fs->shared = true;
+    f = names_rig_create(r, AT(r, "log"));
+    write_synced(r, f, 0, "1");
+    (void)srig_now();
+    meta_twist_set(r->fs->meta, hide_seal, NULL);
+    write_synced(r, f, 1, "2");
+    meta_twist_set(r->fs->meta, NULL, NULL);
+    assert_int_equal(kept_count(r), 1);
+
+    root = srig_now();
+    write_synced(r, f, 2, "3");
+    assert_int_equal(names_rig_close_file(r, f), 0);
+    r->fs->shared = false;
+    srig_check(r, root, "log", "12");
+}
+
 static void now_keeps_each_length_of_a_growing_file(void **state)
 {
     static const char *const texts[] = { "a", "ab", "abc", "abcd", "abcde", "abcdef" };
@@ -233,6 +263,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         SNAPSHOT_TEST(now_keeps_one_version_of_a_file_that_stays_open),
         SNAPSHOT_TEST(a_commit_of_a_mount_that_was_frozen_during_the_seal_stays_out_of_now),
+        SNAPSHOT_TEST(now_keeps_a_log_whose_last_append_has_overlapped_the_seal),
         SNAPSHOT_TEST(now_keeps_each_length_of_a_growing_file),
         SNAPSHOT_TEST(a_minute_inside_a_run_of_writes_fails),
         SNAPSHOT_TEST(a_rename_before_the_write_does_not_hide_it),
