@@ -26,7 +26,7 @@
 
 struct api_task {
     struct vs_job job;
-    struct meta_server *m;
+    struct meta_api_pool *pool;
     struct http_req *q;
     meta_api_fn *fn;
 };
@@ -35,25 +35,31 @@ static void api_run(struct vs_job *job)
 {
     struct api_task *t = vs_container_of(job, struct api_task, job);
 
-    t->fn(t->m, t->q);
-    atomic_fetch_sub(&t->m->api_in_flight, 1);
+    t->fn(http_req_arg(t->q), t->q);
+    atomic_fetch_sub(&t->pool->in_flight, 1);
     free(t);
+}
+
+void meta_api_start_on(struct meta_api_pool *pool, struct http_req *q, meta_api_fn *fn)
+{
+    struct api_task *t = malloc(sizeof(*t));
+
+    if (t == NULL || atomic_fetch_add(&pool->in_flight, 1) >= META_SERVER_API_MAX) {
+        if (t != NULL)
+            atomic_fetch_sub(&pool->in_flight, 1);
+        free(t);
+        http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
+        return;
+    }
+    *t = (struct api_task){ .job = { .fn = api_run }, .pool = pool, .q = q, .fn = fn };
+    vs_exec_submit(pool->exec, &t->job);
 }
 
 void meta_api_start(struct http_req *q, meta_api_fn *fn)
 {
     struct meta_server *m = http_req_arg(q);
-    struct api_task *t = malloc(sizeof(*t));
 
-    if (t == NULL || atomic_fetch_add(&m->api_in_flight, 1) >= META_SERVER_API_MAX) {
-        if (t != NULL)
-            atomic_fetch_sub(&m->api_in_flight, 1);
-        free(t);
-        http_reply_error(q, 503, "busy", "Too many concurrent requests; retry in a second.");
-        return;
-    }
-    *t = (struct api_task){ .job = { .fn = api_run }, .m = m, .q = q, .fn = fn };
-    vs_exec_submit(m->api, &t->job);
+    meta_api_start_on(&m->api, q, fn);
 }
 
 void meta_api_error(struct http_req *q, int err, const char *fmt, ...)

@@ -123,7 +123,8 @@ static int serve(struct meta_server *m, const struct meta_options *o, const sigs
     struct meta_web *web;
     int r;
 
-    if (vs_exec_start(&m->api, "vs-meta-api", META_SERVER_API_THREADS) < 0 ||
+    if (vs_exec_start(&m->api.exec, "vs-meta-api", META_SERVER_API_THREADS) < 0 ||
+        vs_exec_start(&m->verdicts.exec, "vs-meta-verdict", META_SERVER_API_THREADS) < 0 ||
         (http_identity() != NULL && vs_exec_start(&m->signer, "vs-meta-sign", 1) < 0) ||
         self_check_start(&m->check, m, o) < 0 || meta_nodes_start(&m->nodes, m->meta, NULL) < 0 ||
         maintenance_watch_start(&m->maintenance, m) < 0) {
@@ -225,7 +226,8 @@ int main(int argc, char **argv)
     meta_reaper_stop(reaper);
     maintenance_watch_stop(m.maintenance);
     meta_care_stop(m.care);
-    vs_exec_stop(m.api);
+    vs_exec_stop(m.api.exec);
+    vs_exec_stop(m.verdicts.exec);
     vs_exec_stop(m.signer);
     self_check_stop(m.check);
     meta_nodes_stop(m.nodes);

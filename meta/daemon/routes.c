@@ -18,7 +18,6 @@
     }
 WAITS(meta_stats)
 WAITS(meta_videos)
-WAITS(meta_verdict)
 WAITS(meta_manifest)
 WAITS(meta_node_register)
 WAITS(meta_popularity)
@@ -36,6 +35,13 @@ WAITS(meta_members_revoked)
 WAITS(meta_members_revoke)
 WAITS(meta_members_certificate)
 WAITS(meta_members_authority)
+
+static void meta_verdict_run(struct http_req *q)
+{
+    struct meta_server *m = http_req_arg(q);
+
+    meta_api_start_on(&m->verdicts, q, meta_verdict);
+}
 
 static void meta_workers_run(struct http_req *q)
 {

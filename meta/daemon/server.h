@@ -18,6 +18,11 @@
 #define META_SERVER_API_MAX     64
 #define META_SERVER_BODY_MAX    (64u << 10) /* limit of the bodies that users and scripts send */
 
+struct meta_api_pool {
+    struct vs_exec *exec;
+    atomic_uint in_flight;
+};
+
 struct meta_server {
     unsigned id;                       /* id of this replica, also as a proposer */
     char data[256];                    /* directory of this replica, for messages */
@@ -32,14 +37,15 @@ struct meta_server {
     atomic_uint web_port;     /* port of the web page of the cluster; 0 while there is none */
     struct http_server *http; /* set before the first request is answered */
     /* runs the requests of users and scripts, which wait for the metadata */
-    struct vs_exec *api;
-    struct vs_exec *signer; /* signs tickets for many registers; NULL without certificates */
-    int64_t started_ns;     /* monotonic time */
+    struct meta_api_pool api;
+    struct meta_api_pool verdicts; /* They are needed most while those requests hang. */
+    struct vs_exec *signer;        /* signs tickets for many registers; NULL without certificates */
+    int64_t started_ns;            /* monotonic time */
     /* whether this replica must start again and copy the state of the others (meta_rejoin) */
     atomic_bool must_rejoin;
     /* whether this replica is stopping, so that clients should ask another one */
     atomic_bool is_ending;
-    atomic_uint in_flight, api_in_flight;
+    atomic_uint in_flight;
     struct {
         /* time from the headers of a request to the last byte of its answer */
         struct vs_histogram latency;
@@ -72,6 +78,7 @@ void meta_metrics_run(struct http_req *q);
 typedef void meta_api_fn(struct meta_server *m, struct http_req *q);
 /* Run `fn` on one of these threads. If there are too many requests, `q` is answered with 503. */
 void meta_api_start(struct http_req *q, meta_api_fn *fn);
+void meta_api_start_on(struct meta_api_pool *pool, struct http_req *q, meta_api_fn *fn);
 /* Answer with a sentence for an error of the metadata. `fmt` describes the requested object, such
  * as "file %u". */
 void meta_api_error(struct http_req *q, int err, const char *fmt, ...)

@@ -89,7 +89,8 @@ static void start_replica(void)
     memset(local.cluster.b, 9, VS_ID_BYTES);
     replica.id = 1;
     VS_ASSERT(meta_replica_alone(&replica.meta, &local) == 0);
-    VS_ASSERT(vs_exec_start(&replica.api, "api", 2) == 0);
+    VS_ASSERT(vs_exec_start(&replica.api.exec, "api", 2) == 0);
+    VS_ASSERT(vs_exec_start(&replica.verdicts.exec, "verdict", 2) == 0);
     VS_ASSERT(meta_nodes_start(&replica.nodes, replica.meta, NULL) == 0);
     replica.dir = (struct pinned_dir){ .fd = -1, .path = "/no/replica" };
     VS_ASSERT(self_check_start(&replica.check, &replica, &options) == 0);
@@ -116,7 +117,8 @@ static void stop(void)
     http_server_stop(faulty.http, 1000);
     inject_free(faulty.inject);
     http_server_stop(replica.http, 1000);
-    vs_exec_stop(replica.api);
+    vs_exec_stop(replica.api.exec);
+    vs_exec_stop(replica.verdicts.exec);
     self_check_stop(replica.check);
     meta_nodes_stop(replica.nodes);
     meta_client_stop(replica.meta);

@@ -113,8 +113,21 @@ recover_killed_replicas() { paste_remedy no_majority 'vstackfs up'; }
 inject_stopped_replica() { cl_signal_metas STOP 2; }
 recover_stopped_replica() { cl_signal_metas CONT 2; }
 
-inject_hung_cluster_disk() { fsfreeze -f "$NODE_DISK"; }
-recover_hung_cluster_disk() { fsfreeze -u "$NODE_DISK"; }
+# Changes wait for the disk, on every thread that the first replica has for scripts.
+inject_hung_cluster_disk() {
+    local days url
+    url=$(jq -r '.metas[0].url' "$DATA/cluster.json")
+    fsfreeze -f "$NODE_DISK"
+    WAITING=()
+    for days in {11..18}; do
+        curl -s -o /dev/null -d "{\"cold_days\":$days}" "$url/redundancy/config" &
+        WAITING+=($!)
+    done
+}
+recover_hung_cluster_disk() {
+    fsfreeze -u "$NODE_DISK"
+    wait "${WAITING[@]}" || : # They may have timed out.
+}
 
 # The kernel has not yet asked this mount for anything.
 inject_no_majority() {

@@ -75,7 +75,7 @@ static int setup(void **state)
     memset(local.cluster.b, 9, VS_ID_BYTES);
     f->m.id = 1;
     assert_int_equal(meta_replica_alone(&f->m.meta, &local), 0);
-    assert_int_equal(vs_exec_start(&f->m.api, "api", 2), 0);
+    assert_int_equal(vs_exec_start(&f->m.api.exec, "api", 2), 0);
     assert_int_equal(meta_nodes_start(&f->m.nodes, f->m.meta, NULL), 0);
     assert_int_equal(http_server_start(&f->m.http, &config, why), 0);
     snprintf(origin, sizeof(origin), "http://127.0.0.1:%u", http_server_port(f->m.http));
@@ -98,7 +98,7 @@ static int teardown(void **state)
 
     http_client_stop(f->client);
     http_server_stop(f->m.http, 1000);
-    vs_exec_stop(f->m.api);
+    vs_exec_stop(f->m.api.exec);
     meta_nodes_stop(f->m.nodes);
     meta_client_stop(f->m.meta);
     sem_destroy(&f->told);
