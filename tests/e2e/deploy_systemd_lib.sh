@@ -23,7 +23,7 @@ dp_config() {
 
 dp_on() {
     local init
-    read -r init < <(find "$CGROUPS/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + | sort -n)
+    read -r init <"$CASE_DIR/$1/init" || return
     nsenter --target "$init" --mount --uts --ipc --net --pid --root --wd -- \
         env -i PATH=/case/bin:/usr/sbin:/usr/bin LC_ALL=C.UTF-8 HOME=/root SYSTEMD_PAGER=cat PYTHONDONTWRITEBYTECODE=1 \
         VSTACK_MIN_TIMEOUT="$VSTACK_MIN_TIMEOUT" LIMIT_FACTOR="${LIMIT_FACTOR:-1}" "${@:2}"
@@ -40,8 +40,18 @@ cgroup_remove() {
 
 dp_power_off() {
     dp_cut "$1"
+    rm -f "$CASE_DIR/$1/init"
     [ ! -d "$CGROUPS/$1" ] || echo 1 >"$CGROUPS/$1/cgroup.kill"
     await "$PATIENCE_S" cgroup_remove "$CGROUPS/$1"
+}
+
+# The children of systemd begin in its cgroup, and have lower numbers once the numbers have wrapped around.
+init_of() {
+    local pid
+    while read -r pid; do
+        ! grep -qsP '^NSpid:.*\t1$' "/proc/$pid/status" || { echo "$pid"; return; }
+    done <"$CGROUPS/$1/payload/init.scope/cgroup.procs"
+    fail "$1 has no init"
 }
 
 dp_power_on() {
@@ -56,6 +66,7 @@ dp_power_on() {
         --overlay="/usr:$CASE_DIR/$1/usr:/usr" --bind="$WORK:/case" --bind-ro="$CASE_DIR/hosts:/etc/hosts" --bind=/dev/fuse \
         --console=read-only --boot systemd.unit=multi-user.target </dev/null >>"$CASE_DIR/$1/console" 2>&1
     await "$PATIENCE_S" test -S "$WORK/$1.ssh"
+    init_of "$1" >"$CASE_DIR/$1/init"
 }
 
 dp_await_mount() {

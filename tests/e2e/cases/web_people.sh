@@ -10,7 +10,7 @@ missing=$(python3 -c 'import browser; print(browser.missing() or "")')
 
 in_browser() { # STEP...
     local init
-    read -r init < <(find "$CGROUPS/$NAS" -path '*/init.scope/cgroup.procs' -exec cat {} + | sort -n)
+    read -r init <"$CASE_DIR/$NAS/init"
     nsenter --target "$init" --net python3 "$ROOT/tests/e2e/web_people.py" https://127.0.0.1:8080/ "$@"
 }
 

@@ -19,7 +19,7 @@ nas cp /case/video /mnt/videos
 nas mkdir /mnt/videos/Movies
 nas sh -ec 'systemctl stop vstackfs; rm -r /mnt/disk3/*; touch /mnt/disk3/dead; systemctl start vstackfs'
 
-read -r init < <(find "$CGROUPS/nas" -path '*/init.scope/cgroup.procs' -exec cat {} + | sort -n)
+read -r init <"$CASE_DIR/nas/init"
 nsenter --target "$init" --net python3 "$ROOT/tests/e2e/web_settings.py" https://127.0.0.1:8080/
 
 is_healthy() { [ "$(nas_status '"\(.state) \(.tolerates.disks) \(.nodes[2].path)"')" = 'ok 2 /mnt/disk6' ]; }
