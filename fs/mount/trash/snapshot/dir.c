@@ -220,7 +220,7 @@ static int names_rewind(const struct snapshot_env *s, uint64_t dir, const char *
 
     if (r == 0)
         r = trash_index_find(s->index, only != NULL ? TRASH_BY_NAME : TRASH_BY_DIR,
-                             snapshot_ino(dir), only, w.point.cut, &events);
+                             snapshot_ino(dir), only, point_first_change(&w.point), &events);
     if (r == 0 && events.count > 0) {
         changed = calloc(events.count, sizeof(*changed));
         r = changed != NULL ? 0 : -ENOMEM;

@@ -55,7 +55,8 @@ static int history_load(struct history *h, uint64_t node, uint64_t ino)
         if (r == 0 || r == -ENOENT)
             r = point_open(h->s, node, &h->point);
         if (r == 0)
-            r = trash_index_find(h->s->index, TRASH_BY_INODE, ino, NULL, h->point.cut, &h->events);
+            r = trash_index_find(h->s->index, TRASH_BY_INODE, ino, NULL,
+                                 point_first_change(&h->point), &h->events);
         if (h->events.count == 0 || h->events.v[h->events.count - 1].seq < known)
             break;
     }
@@ -98,7 +99,8 @@ static int dir_rewind(struct history *h, struct snapshot_file *f)
     int r;
 
     h->events.wants_first = true;
-    r = trash_index_find(h->s->index, TRASH_BY_DIR, f->ino, NULL, h->point.cut, &h->events);
+    r = trash_index_find(h->s->index, TRASH_BY_DIR, f->ino, NULL, point_first_change(&h->point),
+                         &h->events);
     f->attr.nlink = 1; /* The number of subdirectories is unknown. */
     f->attr.size = f->attr.data_bytes = 0;
     if (r < 0 || h->events.count == 0 || h->events.v[0].seq > own_seq)
@@ -407,7 +409,8 @@ int snapshot_xattr(const struct snapshot_env *s, uint64_t node, const char *name
     if (r == 0)
         r = point_open(s, node, &h.point);
     if (r == 0)
-        r = trash_index_find(s->index, TRASH_BY_INODE, q.ino, NULL, h.point.cut, &h.events);
+        r = trash_index_find(s->index, TRASH_BY_INODE, q.ino, NULL, point_first_change(&h.point),
+                             &h.events);
     if (r == 0 && name == NULL)
         r = names_rewind(&h, ret);
     else if (r == 0)

@@ -103,9 +103,10 @@ int point_open(const struct snapshot_env *s, uint64_t node, struct point *ret)
 
     if (r == 0)
         r = point_find(s, &w, node, ret);
-    if (r < 0)
+    if (r < 0 || (node & KIND_MASK) != KIND_NOW)
         return r;
-    return (node & KIND_MASK) == KIND_NOW ? find_seal(s, ret) : 0;
+    ret->is_sealed = ret->cut == w.state.seal.seq;
+    return ret->is_sealed ? 0 : find_seal(s, ret);
 }
 
 int point_cookie_limit(const struct snapshot_env *s, const struct point *p, uint64_t *ret)

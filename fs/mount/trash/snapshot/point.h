@@ -18,6 +18,13 @@ struct point {
     bool is_sealed; /* Writers have kept the content that their files had at the cut. */
 };
 
+/* Return the seq from which records can have events of a file. A seal has none, so `now` needs no
+ * search until the library changes. */
+static inline uint64_t point_first_change(const struct point *p)
+{
+    return p->cut + p->is_sealed;
+}
+
 /* The temporary names of a point are those with a lower cookie than this (struct trash_seal). Only
  * `now` has any. Without a seal it cannot tell, and the limit is UINT64_MAX. */
 int point_cookie_limit(const struct snapshot_env *s, const struct point *p, uint64_t *ret);

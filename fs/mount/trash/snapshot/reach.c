@@ -33,7 +33,8 @@ int reach_inode(const struct snapshot_env *s, uint64_t node, unsigned access)
         return 0;
     r = point_open(s, node, &p);
     if (r == 0)
-        r = trash_index_find(s->index, TRASH_BY_INODE, snapshot_ino(node), NULL, p.cut, &events);
+        r = trash_index_find(s->index, TRASH_BY_INODE, snapshot_ino(node), NULL,
+                             point_first_change(&p), &events);
     for (size_t n = 0; n < events.count; n++)
         may_have_changed |= events.v[n].kind == TRASH_ATTR || events.v[n].kind == TRASH_XATTR;
     free(events.v);
