@@ -21,7 +21,7 @@ bool memory_is_ample(void);
 bool memory_is_tight(void);
 
 /* Return `ample`, a default size or count, reduced in proportion if this process has less memory
- * than MEMORY_AMPLE_BYTES, but not below `least`. docs/guide/PLANNING.md adds up the results. */
+ * than MEMORY_AMPLE_BYTES, but not below `least`. docs/reference/SIZING.md has the results. */
 uint64_t memory_scale(uint64_t ample, uint64_t least);
 
 #endif

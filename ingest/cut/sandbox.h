@@ -3,7 +3,7 @@
  * A film can be made to take control of its parser. In the sandbox the parser keeps its memory, two
  * pipes to the parent and the clock. There are three walls: limits of resources (setrlimit),
  * Landlock, and a list of allowed system calls (seccomp). Any other system call ends the process,
- * but a few that libraries try in vain, such as openat, only fail. SECURITY.md has the list.
+ * but a few that libraries try in vain, such as openat, only fail. THREAT_MODEL.md has more.
  *
  * Failure: without seccomp no film may be parsed. Without Landlock the other walls hold. With
  * sanitizers, which need files and more system calls, only the limits apply. */

@@ -1,4 +1,4 @@
-/* problem: builds the member `problems` of a report (docs/operations/MONITORING.md).
+/* problem: builds the member `problems` of a report (docs/reference/REPORTS.md).
  *
  * Happy path: problem_begin() appends a problem, and the other calls add to the last one:
  *

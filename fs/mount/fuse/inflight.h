@@ -1,5 +1,5 @@
 /* inflight: the table of FUSE requests that have no reply yet. It lets a process that is being
- * terminated leave a request that waits for a hung disk, node or bucket (DISK_FAULTS.md).
+ * terminated leave a request that waits for a hung disk, node or bucket (DISK_RULES.md).
  *
  * A thread that waits for a disk cannot be cancelled, so a request is *abandoned* instead: the
  * kernel gets its reply early, the operation continues, and its own reply is dropped with ENOENT.

@@ -1,4 +1,4 @@
-/* The table of layouts in docs/guide/PLANNING.md is what placement, status and df do. */
+/* The table of layouts in docs/reference/SIZING.md is what placement, status and df do. */
 #include "fs/mount/write/statfs.h"
 #include "ingest/put/decide.h"
 #include "meta/inventory/store_domains.h"
@@ -100,7 +100,7 @@ static void check_row(const char *layout, const char *row)
 
 static void each_layout_costs_and_survives_what_the_manual_says(void **state)
 {
-    FILE *page = fopen("docs/guide/PLANNING.md", "re");
+    FILE *page = fopen("docs/reference/SIZING.md", "re");
     char line[1024], layout[32];
     bool is_in_section = false;
     unsigned rows = 0;
