@@ -1,6 +1,7 @@
 /* trash_table: see the header. */
 #include "meta/trash_index/trash_table.h"
 
+#include "common/base/assert.h"
 #include "common/base/err.h"
 #include "meta/model/record.h"
 #include "meta/model/schema.h"
@@ -14,6 +15,7 @@ static struct ns_key stored_key(const struct trash_key *key)
 {
     struct ns_key stored = ns_key(NS_T_TRASH_INDEX);
 
+    VS_ASSERT(key->len <= sizeof(key->b) && stored.len + key->len <= sizeof(stored.b));
     memcpy(stored.b + stored.len, key->b, key->len);
     stored.len += key->len;
     return stored;

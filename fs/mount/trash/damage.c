@@ -27,7 +27,7 @@ struct damage {
     struct plan *p;
     struct destinations names;
     uint8_t *choices; /* enum choice, for each record of the plan */
-    void *stems;      /* tsearch(3) tree of struct stem */
+    void *stems;      /* tsearch(3) tree of struct trash_place */
 };
 
 static uint8_t *choice_of(const struct damage *d, const struct trash_record *t)
@@ -102,32 +102,15 @@ static bool is_last_loss_of_name(const struct plan *p, const struct trash_record
     return true;
 }
 
-/* A name in a directory without its last extension. An empty one marks a listed directory. */
-struct stem {
-    uint64_t dir;
-    const char *text;
-    size_t len;
-};
-
-static int compare_stems(const void *a, const void *b)
-{
-    const struct stem *x = a, *y = b;
-
-    if (x->dir != y->dir)
-        return x->dir < y->dir ? -1 : 1;
-    if (x->len != y->len)
-        return x->len < y->len ? -1 : 1;
-    return memcmp(x->text, y->text, x->len);
-}
-
+/* A stem is a name without its last extension. An empty one marks a listed directory. */
 static int add_stem(struct damage *d, uint64_t dir, const char *text, size_t len)
 {
-    struct stem *s = plan_alloc(d->p, sizeof(*s) + len);
+    struct trash_place *s = plan_alloc(d->p, sizeof(*s) + len);
 
     if (s == NULL)
         return -ENOMEM;
-    *s = (struct stem){ dir, memcpy(s + 1, text, len), len };
-    return tsearch(s, &d->stems, compare_stems) != NULL ? 0 : -ENOMEM;
+    *s = (struct trash_place){ .dir = dir, .name = memcpy(s + 1, text, len), .name_len = len };
+    return tsearch(s, &d->stems, action_compare_places) != NULL ? 0 : -ENOMEM;
 }
 
 static int note_stem(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
@@ -144,13 +127,13 @@ static void keep_stem(void *stem)
 /* Whether its directory has this name with a further extension, as "a.srt.locked" for "a.srt". */
 static bool has_disguised_name(struct damage *d, const struct trash_place *own)
 {
-    const struct stem mark = { own->dir, "", 0 }, key = { own->dir, own->name, own->name_len };
+    const struct trash_place mark = { .dir = own->dir, .name = "" };
 
-    if (tfind(&mark, &d->stems, compare_stems) == NULL) {
+    if (tfind(&mark, &d->stems, action_compare_places) == NULL) {
         (void)plan_check(d->p, add_stem(d, own->dir, "", 0));
         (void)plan_check(d->p, vsfs_each_name(d->p->fs, own->dir, false, note_stem, d));
     }
-    return tfind(&key, &d->stems, compare_stems) != NULL;
+    return tfind(own, &d->stems, action_compare_places) != NULL;
 }
 
 /* Posters, subtitles and documents raise no alarm, but ransomware takes them too. One that is still

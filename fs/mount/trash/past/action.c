@@ -53,7 +53,7 @@ bool action_has_lost_routine(const struct action *a)
            a->record->standing.class == RETENTION_ROUTINE;
 }
 
-static int compare_places(const void *a, const void *b)
+int action_compare_places(const void *a, const void *b)
 {
     const struct trash_place *x = a, *y = b;
 
@@ -74,10 +74,10 @@ void action_list_cancel_removals_of_routine(struct action_list *l)
             names[count++] = l->v[n].to;
     if (count == 0)
         return;
-    qsort(names, count, sizeof(*names), compare_places);
+    qsort(names, count, sizeof(*names), action_compare_places);
     for (struct action *a = l->v; a < l->v + l->count; a++)
         if (a->kind == ACTION_UNLINK && a->status == ACTION_DUE &&
-            bsearch(&a->from, names, count, sizeof(*names), compare_places) != NULL)
+            bsearch(&a->from, names, count, sizeof(*names), action_compare_places) != NULL)
             a->status = -ECANCELED;
 }
 

@@ -68,6 +68,9 @@ void action_list_cancel_removals_of_routine(struct action_list *l);
 /* Cancel the removals that are still due. */
 void action_list_cancel_removals(struct action_list *l);
 
+/* Order two struct trash_place by their directories and names, for qsort(3) and tsearch(3). */
+int action_compare_places(const void *a, const void *b);
+
 /* Make the journal entry. `version` is for EXTRACT and REVERT. */
 struct ns_entry action_entry(const struct action *a, const struct trash_version *version);
 
