@@ -23,7 +23,12 @@ install /dev/stdin "$WORK/bin/udevadm" <<'SCRIPT'
 #!/bin/bash
 for disk in $VSTACK_TEST_DISKS; do
     for device in /sys/class/block/${disk#/dev/}{,p1}; do
-        [ ! -e "$device" ] || [ -e "/dev/${device##*/}" ] || mknod "/dev/${device##*/}" b $(tr : ' ' <"$device/dev")
+        [ -e "$device" ] || continue
+        # A partition that is added again gets the lowest free number of the whole machine.
+        node=/dev/${device##*/} number=$(<"$device/dev")
+        [ "$(stat -c %Hr:%Lr "$node" 2>/dev/null)" != "$number" ] || continue
+        rm -f "$node"
+        mknod "$node" b ${number/:/ }
     done
 done
 SCRIPT
