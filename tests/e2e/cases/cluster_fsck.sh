@@ -48,7 +48,10 @@ await 20 absent_in "$MNT/inbox" wedding.mkv
 same "$WORK/wedding.mkv" "$FILM"
 await "$PATIENCE_S" fsck_is 0 'no problems found$'
 
-cl_kill9 n2
+# After a crash the node would check its newest files, and have them repaired before fsck sees the damage.
+pid=$(node_pid n2)
+kill -TERM "$pid"
+gone_within "$PATIENCE_S" "$pid"
 await "$PATIENCE_S" node_is n2 down
 "$ROOT/tests/e2e/damage.py" flip "$DATA/nodes/n2" $((4 * MIB)) >"$CASE_DIR/damage.log"
 # Without its own scrub, which could have the damage repaired before fsck sees it.
