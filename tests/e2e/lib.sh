@@ -548,6 +548,7 @@ exists() {
 
 # published PATH: a file that was just closed in the inbox is at PATH in the library. The first lookup finds it, or has
 # waited for it for INBOX_EXPECT_WAIT_MS (fs/mount/inbox/inbox.h); then the machine is slow, and the file comes later.
+# Not for empty files: they are complete only with the kernel's RELEASE, which close() does not wait for.
 published() {
     local began_us=${EPOCHREALTIME/./}
     [ ! -e "$1" ] || return 0
