@@ -1,6 +1,8 @@
 /* daemon: recognises and ends background processes of V-Stack. */
 #include "fs/admin/up/daemon.h"
 #include "common/base/cleanup.h"
+#include "common/os/proc_stat.h"
+#include "common/os/text_file.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -61,10 +63,17 @@ bool daemon_is(pid_t pid, const char *program, const char *arg)
 
 bool daemon_has_ended(pid_t pid)
 {
+    VS_AUTO_FREE char *stat = NULL;
     char path[64], exe[1];
+    size_t len;
 
     snprintf(path, sizeof(path), "/proc/%d/exe", (int)pid);
-    return readlink(path, exe, sizeof(exe)) < 0 && errno == ENOENT;
+    if (readlink(path, exe, sizeof(exe)) >= 0 || errno != ENOENT)
+        return false;
+    /* A kernel thread has no program either. */
+    snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
+    return text_file_load(path, PROC_STAT_BYTES_MAX, &stat, &len) < 0 ||
+           (proc_stat_field(stat, PROC_STAT_FLAGS) & PROC_STAT_F_EXITING) != 0;
 }
 
 int daemon_open(pid_t pid, const char *program, const char *arg)

@@ -1,6 +1,7 @@
 /* caller: reads the capabilities and signals of a process from /proc (proc(5)). */
 #include "fs/mount/inode/caller.h"
 #include "common/base/cleanup.h"
+#include "common/os/proc_stat.h"
 #include "common/os/text_file.h"
 #include <limits.h>
 #include <linux/capability.h>
@@ -11,13 +12,6 @@
 #include <unistd.h>
 
 #define STATUS_BYTES_MAX (1u << 20) /* It lists up to 65536 groups. */
-
-/* numbers of fields in /proc/PID/stat, and bits of its flags (PF_* in <linux/sched.h>) */
-#define STAT_FLAGS     9
-#define STAT_WCHAN     35
-#define STAT_EXIT_CODE 52
-#define TASK_EXITING   0x4
-#define TASK_SIGNALED  0x400
 
 #define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal)-1))
 /* signals whose default action does not terminate the process */
@@ -68,15 +62,6 @@ static uint64_t status_mask(const char *status, const char *key)
     return line != NULL ? strtoull(line + strlen(key), NULL, 16) : 0;
 }
 
-static uint64_t stat_field(const char *stat, unsigned number)
-{
-    const char *at = strrchr(stat, ')'); /* This ends field 2, which may contain anything. */
-
-    for (unsigned n = 2; at != NULL && n < number; n++)
-        at = strchr(at + 1, ' ');
-    return at != NULL ? strtoull(at, NULL, 10) : 0;
-}
-
 /* Say whether the thread is exiting, and its parent will not see success. */
 static bool exits_with_failure(pid_t tid)
 {
@@ -86,12 +71,13 @@ static bool exits_with_failure(pid_t tid)
 
     snprintf(path, sizeof(path), "/proc/%d/task/%d/stat", (int)tid, (int)tid);
     if (text_file_load(path, STATUS_BYTES_MAX, &stat, &len) < 0 ||
-        (stat_field(stat, STAT_FLAGS) & TASK_EXITING) == 0)
+        (proc_stat_field(stat, PROC_STAT_FLAGS) & PROC_STAT_F_EXITING) == 0)
         return false;
     /* Without ptrace access, wchan and the exit code are 0. The flag is only the second choice,
      * because exit(0) also sets it in the other threads of a process. */
-    return stat_field(stat, STAT_WCHAN) != 0 ? stat_field(stat, STAT_EXIT_CODE) != 0
-                                             : (stat_field(stat, STAT_FLAGS) & TASK_SIGNALED) != 0;
+    return proc_stat_field(stat, PROC_STAT_WCHAN) != 0
+               ? proc_stat_field(stat, PROC_STAT_EXIT_CODE) != 0
+               : (proc_stat_field(stat, PROC_STAT_FLAGS) & PROC_STAT_F_SIGNALED) != 0;
 }
 
 enum caller_state caller_state(pid_t tid)

@@ -1,7 +1,9 @@
 /* Processes that run on their own: ours, or somebody else's by now. */
 #include "fs/admin/up/daemon.h"
 
+#include "common/base/cleanup.h"
 #include "common/os/child.h"
+#include "common/os/text_file.h"
 #include "tests/support/timing.h"
 
 #include <errno.h>
@@ -77,11 +79,24 @@ static void one_that_has_ended_is_known_before_its_number_is_free(void **state)
     assert_true(daemon_has_ended(pid));
 }
 
+/* It has no program either, and may get a number that was recorded before a reboot. */
+static void a_kernel_thread_has_not_ended(void **state)
+{
+    VS_AUTO_FREE char *name = NULL;
+    size_t len;
+
+    (void)state;
+    if (text_file_load("/proc/2/comm", 64, &name, &len) < 0 || strcmp(name, "kthreadd\n") != 0)
+        skip(); /* A container sees none. */
+    assert_false(daemon_has_ended(2));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_process_is_ours_by_program_and_argument),
         cmocka_unit_test(one_that_has_ended_is_known_before_its_number_is_free),
+        cmocka_unit_test(a_kernel_thread_has_not_ended),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
