@@ -99,20 +99,20 @@ class Home:
         disks = [word for disk in self.disks for word in ('--disk', disk)]
         self.must('vstackfs', '--data', '/var/lib/vstack', *disks, '--alert-command', ALERT_COMMAND, LIBRARY)
 
-    def await_descriptions(self):
+    def finish(self, command):
         """The hurried clock also shortens the mount's own timeout, so the limit is kept here."""
         deadline = time.monotonic() + self.settings.patience
-        while not (response := self.wait_media())['ok']:
+        while not (response := self.control(command))['ok']:
             assert time.monotonic() < deadline, response
 
-    def wait_media(self):
+    def control(self, command):
         with open(LIBRARY + '/.vstack/control', 'r+b', buffering=0) as control, self.host.hurried(0.2):
-            control.write(b'{"command":"wait-media"}')
+            control.write(json.dumps({'command': command}).encode())
             return json.loads(control.read(4096))
 
     def pass_hours(self, hours):
         """The background work gets half a minute of them."""
-        self.await_descriptions()
+        self.finish('wait-media')
         self.host.set_clocks(int(hours * HOUR_S), BACKGROUND_S)
         time.sleep(TICK_S * 1.25)
 
@@ -163,6 +163,8 @@ class Home:
     def run_mirror(self):
         if not self.settings.has_mirror:
             return
+        if self.expects_alarm:  # A replaced video freezes its copy once it is judged, a second later.
+            self.finish('run-workers')
         result = self.run('vstackfs', 'mirror', LIBRARY, MIRROR)
         if result.code != 0 and not self.expects_alarm:
             self.record.failed_mirror_runs.append(f'day {self.day}: {result.output}')

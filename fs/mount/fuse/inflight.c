@@ -79,8 +79,14 @@ static void request_unlink(struct request *r)
     vs_list_del(&r->by_state);
 }
 
+static bool releases_file(const struct request *r)
+{
+    return r->in.opcode == FUSE_RELEASE && !control_owns(r->in.nodeid);
+}
+
 static void request_free(struct request *r)
 {
+    table.fs->releases -= releases_file(r);
     fuse_resent_count(r->in.unique, -1);
     inode_put(table.fs->inodes, r->node);
     free(r->copy);
@@ -434,6 +440,7 @@ static int request_add(const struct fuse_in_header *in, const void *request)
         vs_list_add_tail(&table.deferred, &r->by_state);
     }
     fuse_resent_count(in->unique, 1);
+    table.fs->releases += releases_file(r);
     vs_list_add_tail(bucket_of(in->unique), &r->by_unique);
     vs_list_add_tail(&table.by_age, &r->by_age);
     r = NULL;

@@ -139,7 +139,8 @@ struct vsfs {
     /* counts the chunks for reports (fs/mount/report/evidence.h); NULL before the first one */
     struct census_keeper *census;
     struct timed_calls checks, disk_checks, change_checks, counts; /* fs/mount/report/evidence.h */
-    _Atomic int change_error; /* of the last change, if the metadata could not carry it out */
+    _Atomic unsigned releases; /* of files that are closed, and that the mount is still closing */
+    _Atomic int change_error;  /* of the last change, if the metadata could not carry it out */
     /* whether it was logged that the staging space is full; reset when half of it is free again */
     _Atomic bool staging_full_logged;
     struct vs_id cluster;

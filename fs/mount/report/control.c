@@ -22,7 +22,7 @@
  *                  response says whether the nodes have the slots
  *                  {"command":"alert-test"}, {"command":"alert-result"}: see
  * fs/mount/alerts/alert.h
- *                  {"command":"wait-media"}: wait until every stored video is described
+ *                  {"command":"wait-media"}: wait until every closed video is described
  *                  {"command":"run-workers"}: see fs/mount/report/run_workers.h
  *                  the commands of fs/mount/report/control_folder.h and control_node.h
  * Only root and the owner of the mount may open `control`. */
@@ -33,7 +33,6 @@
 #include "common/base/log.h"
 #include "fs/mount/alerts/alert.h"
 #include "fs/mount/inbox/inbox.h"
-#include "fs/mount/jobs/media_worker.h"
 #include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/report/backup.h"
 #include "fs/mount/report/control_command.h"
@@ -490,7 +489,7 @@ static int control_do(struct vsfs *fs, struct control_file *f, const struct cont
         alerts_test(fs->alerts, c->verb == CONTROL_ALERT_TEST, answer);
         return 0;
     case CONTROL_WAIT_MEDIA:
-        return media_worker_idle_wait(fs, CONTROL_MEDIA_WAIT_NS);
+        return run_workers_media(fs, CONTROL_MEDIA_WAIT_NS);
     case CONTROL_RUN_WORKERS:
         return run_workers(fs, why);
     case CONTROL_FOLDER:

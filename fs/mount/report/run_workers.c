@@ -10,14 +10,35 @@
 #include "fs/mount/start/metas.h"
 #include "meta/gc/collect.h"
 #include "meta/report/http_ask.h"
+#include <unistd.h>
 
 /* Periodic workers do not wake each other. In the second round they see the results of the first,
  * as when the repair finds what a scrub has reported. */
-#define ROUNDS 2
+#define ROUNDS          2
+#define RELEASE_POLL_US 1000
 
 static int64_t left_ns(int64_t until_ns)
 {
     return until_ns - vs_now_ns(&vs_clock_system);
+}
+
+/* close() does not wait for the kernel's RELEASE, which commits, publishes and frees a file. */
+static int releases_wait(struct vsfs *fs, int64_t until_ns)
+{
+    while (fs->releases > 0) {
+        if (left_ns(until_ns) <= 0)
+            return -ETIMEDOUT;
+        usleep(RELEASE_POLL_US);
+    }
+    return 0;
+}
+
+int run_workers_media(struct vsfs *fs, int64_t timeout_ns)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
+    const int r = releases_wait(fs, until_ns);
+
+    return r < 0 ? r : media_worker_idle_wait(fs, left_ns(until_ns));
 }
 
 static int daemon_run(struct vsfs *fs, const char *origin)
@@ -79,8 +100,12 @@ static int daemons_run(struct vsfs *fs, int64_t until_ns, const char **ret_unfin
 
 static int run_round(struct vsfs *fs, int64_t until_ns, const char **ret_unfinished)
 {
-    int r = fs->nodes != NULL ? daemons_run(fs, until_ns, ret_unfinished) : 0;
+    int r;
 
+    *ret_unfinished = "the closing of files";
+    r = releases_wait(fs, until_ns);
+    if (r == 0 && fs->nodes != NULL)
+        r = daemons_run(fs, until_ns, ret_unfinished);
     if (r == 0) {
         *ret_unfinished = "the description of videos";
         r = media_worker_idle_wait(fs, left_ns(until_ns));
