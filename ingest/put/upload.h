@@ -44,8 +44,9 @@ struct upload_env_config {
     struct cutter *cutter;
     size_t budget_bytes; /* size of the memory budget; 0 means UPLOAD_BUDGET_BYTES_DEFAULT */
     const struct vs_clock *clock;
-    uint64_t mount;       /* the mount that its sessions belong to, or 0 */
-    _Atomic bool *missed; /* set when a replaced fragment could not be deleted; may be NULL */
+    uint64_t mount;          /* the mount that its sessions belong to, or 0 */
+    _Atomic bool *missed;    /* set when a replaced fragment could not be deleted; may be NULL */
+    bool needs_segment_copy; /* see ingest/put/segment_copy.h */
     /* encrypts all that is stored; owned by the caller. NULL: the store is not encrypted */
     const struct crypt_key *key;
     /* Called before a chunk is placed; may be NULL, and must not block. True: space is being freed,

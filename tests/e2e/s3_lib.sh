@@ -12,6 +12,8 @@ unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY no_proxy NO_PROXY
 KEYS=$CASE_DIR/keys
 PREFIX=$CASE-$$
 S3_PID=
+# shellcheck disable=SC2034  # for the fault full_for
+SEGMENT_KEYS='/chunk/.{28}02'
 
 s3_start() {
     if [ -n "${S3_ENDPOINT:-}" ]; then

@@ -104,7 +104,7 @@ const struct cli_command cli_commands[] = {
     { "mirror", "[SOURCE]... DEST", cli_mirror,
       "--verify --bwlimit --keep --overdue --new --adopt --forget --restore --damaged --dry-run "
       "--encrypt --plain --prepare --take-turns --endpoint --credentials --region --key-file "
-      "--progress --yes --json",
+      "--force --progress --yes --json",
       "keep a second copy on a disk or in another library",
       "Makes the directory DEST equal to the directory SOURCE of a library, and transfers only new "
       "and changed files. Several sources keep their paths from the top of the library. Folders "

@@ -356,6 +356,8 @@ static const char *usage_error(const struct cli_args *a)
         return "--endpoint, --credentials and --region need a mirror in s3://BUCKET/PREFIX";
     if (!is_encrypted && !updates && a->key_file != NULL)
         return ONLY_ENCRYPTED_TEXT;
+    if (!is_encrypted && a->force)
+        return "--force is only for an encrypted mirror that has lost files; nothing was changed";
     if (is_encrypted && a->rest_count == 1)
         return "an encrypted mirror needs a directory of its library too";
     if (a->encrypt && a->plain)

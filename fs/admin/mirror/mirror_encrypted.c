@@ -20,6 +20,7 @@
 #define LOG_BYTES_MAX (1u << 20)
 #define WORDS_MAX     20
 #define TRASH_DAYS    "days=30"
+#define LOSS_PREFIX   "LOST: "
 
 /* ---- what this machine knows of it ---- */
 
@@ -136,13 +137,20 @@ static void clear_log(const struct mirror_encrypted *e)
     (void)unlink(path_of(e, "log", path));
 }
 
-static int fail_with_log(const struct mirror_encrypted *e, const char *what)
+/* The caller frees it. NULL: there is none. */
+static char *load_log(const struct mirror_encrypted *e)
 {
-    char path[MIRROR_ENCRYPTED_PATH_BYTES];
-    VS_AUTO_FREE char *text = NULL;
+    char path[MIRROR_ENCRYPTED_PATH_BYTES], *text = NULL;
     size_t len;
 
-    if (text_file_load(path_of(e, "log", path), LOG_BYTES_MAX, &text, &len) == 0)
+    return text_file_load(path_of(e, "log", path), LOG_BYTES_MAX, &text, &len) == 0 ? text : NULL;
+}
+
+static int fail_with_log(const struct mirror_encrypted *e, const char *what)
+{
+    VS_AUTO_FREE char *text = load_log(e);
+
+    if (text != NULL)
         fputs(text, stderr);
     return cli_fail("%s: %s", e->name, what);
 }
@@ -186,7 +194,7 @@ static int start_mount(struct mirror_encrypted *e, bool is_new)
                                   "-f",
                                   is_new ? "--encrypt" : "--existing",
                                   "-o",
-                                  only_reads ? "ro" : "rw",
+                                  only_reads ? "ro" : "rw,self-contained",
                                   "--key-file",
                                   e->key_file,
                                   "--data",
@@ -219,13 +227,32 @@ static int finish_mount(struct mirror_encrypted *e, bool is_new, const atomic_bo
                             "restore it with --restore, or continue it with --adopt");
 }
 
+/* False: the recovery has failed for another reason. */
+static bool report_accepted_losses(const struct mirror_encrypted *e)
+{
+    VS_AUTO_FREE char *text = load_log(e);
+    const char *end = text != NULL ? strstr(text, CLI_RECOVERED_WITH_LOSSES "\n") : NULL;
+
+    if (end == NULL || strcmp(end, CLI_RECOVERED_WITH_LOSSES "\n") != 0)
+        return false;
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        line += strspn(line, " ");
+        if (strncmp(line, LOSS_PREFIX, strlen(LOSS_PREFIX)) == 0)
+            (void)cli_fail("warning: %s: %s", e->name, line);
+    }
+    return true;
+}
+
 static int recover_metadata(const struct mirror_encrypted *e)
 {
+    const char *const force = e->args->force ? "--force" : NULL;
     const char *const words[] = { "recover", "--yes",  "--key-file", e->key_file, "--data",
-                                  e->data,   "--disk", e->place,     NULL };
+                                  e->data,   "--disk", e->place,     force,       NULL };
 
     clear_log(e);
-    return run_command(e, words) ? 0 : fail_with_log(e, "cannot read the backup in it");
+    if (run_command(e, words) || (force != NULL && report_accepted_losses(e)))
+        return 0;
+    return fail_with_log(e, "cannot read the backup in it");
 }
 
 bool mirror_is_in_bucket(const char *destination)

@@ -287,7 +287,7 @@ static int run_local(struct recover *rec)
 static int report(struct recover *rec, int r)
 {
     if (r == 0 && rec->result.lost > 0)
-        r = recover_fail(rec, -ENODATA, "%llu losses: see above",
+        r = recover_fail(rec, -ENODATA, "%llu" CLI_RECOVERED_WITH_LOSSES,
                          (unsigned long long)rec->result.lost);
     if (rec->cli->json) {
         if (rec->has_result)

@@ -15,6 +15,10 @@ enum cli_state {
     CLI_LOST = 4,     /* some files cannot be read now */
 };
 
+/* The last words of a `recover` that has accepted losses, and has done all else. It exits with 1.
+ */
+#define CLI_RECOVERED_WITH_LOSSES " losses: see above"
+
 struct cluster_json;
 
 /* A command. Returns its exit code. */

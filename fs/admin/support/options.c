@@ -69,6 +69,8 @@ static const struct conf_option options[] = {
     { "--force", conf_switch, AT(force), "Recover even if files or changes are lost.",
       .command = "recover" },
     { "--force", conf_switch, AT(force),
+      "Restore or continue an encrypted mirror even if it has lost files.", .command = "mirror" },
+    { "--force", conf_switch, AT(force),
       "Start even if it will not fit, or survive the loss of a disk.", .command = "import" },
     { "--force", conf_switch, AT(force), "Start even if it will not fit.", .command = "export" },
     { "--force", conf_switch, AT(force),

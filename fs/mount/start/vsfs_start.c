@@ -96,6 +96,7 @@ static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
                                     .budget_bytes = vsfs_write_bytes(fs),
                                     .mount = fs->mount,
                                     .missed = &fs->missed,
+                                    .needs_segment_copy = fs->opt.self_contained,
                                     .key = fs->key,
                                     .awaits_space = trash_keeper_awaits_space,
                                     .awaits_space_arg = fs,

@@ -5,8 +5,6 @@
 . "$(dirname "$0")/../recovery_lib.sh"
 . "$(dirname "$0")/../s3_lib.sh"
 
-SEGMENT_KEYS='/chunk/.{28}02'
-
 lose_machine_and_recover() {
     vs_kill9
     rm -r "$DATA"

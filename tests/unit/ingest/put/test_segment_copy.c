@@ -143,17 +143,36 @@ static void stores_that_refuse_do_not_fail_the_manifest(void **state)
     write_close(&w);
 }
 
-static int write_snapshot(struct fixture *x)
+static int write_status(struct fixture *x)
 {
     struct manifest_write w = {
         .session = x->rig.session, .chunks = &x->chunk, .chunk_count = 1, .about = &about
     };
     int r;
 
-    upload_session_set_metadata(x->rig.session);
     r = upload_rig_manifest(&x->rig, &w);
     write_close(&w);
     return r;
+}
+
+static void a_backup_needs_one_copy(void **state)
+{
+    struct fixture *x = *state;
+
+    x->rig.env->needs_segment_copy = true;
+    for (unsigned full = 1; full <= STORES; full++) {
+        store_stall_fail(x->rig.stall[full - 1], -ENOSPC);
+        assert_int_equal(write_status(x), full < STORES ? 0 : -ENOSPC);
+    }
+    for (unsigned n = 0; n < STORES; n++)
+        store_stall_health(x->rig.stall[n], STORE_DOWN, -1);
+    assert_int_equal(write_status(x), -EIO);
+}
+
+static int write_snapshot(struct fixture *x)
+{
+    upload_session_set_metadata(x->rig.session);
+    return write_status(x);
 }
 
 static void a_snapshot_needs_copies_as_safe_as_its_chunks(void **state)
@@ -232,6 +251,7 @@ int main(void)
                                         teardown),
         cmocka_unit_test_setup_teardown(stores_that_refuse_do_not_fail_the_manifest, setup,
                                         teardown),
+        cmocka_unit_test_setup_teardown(a_backup_needs_one_copy, setup, teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_needs_copies_as_safe_as_its_chunks, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_fails_if_stores_go_down_after_its_chunks, setup,
