@@ -369,8 +369,10 @@ int inbox_publish(struct vsfs *fs, const char *path)
 {
     struct inbox_settle s = { .at_once = true };
     struct names_found found;
-    int r = path_find(fs, path, &s.at);
+    int r;
 
+    (void)files_await_releases(fs, FILES_RELEASE_WAIT_NS); /* Otherwise the file may be busy. */
+    r = path_find(fs, path, &s.at);
     if (r == 0)
         r = inbox_find(fs, s.at.dir, s.at.text, s.at.len, &found);
     if (r < 0)

@@ -8,35 +8,23 @@
 #include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/start/cluster.h"
 #include "fs/mount/start/metas.h"
+#include "fs/mount/tree/files.h"
 #include "meta/gc/collect.h"
 #include "meta/report/http_ask.h"
-#include <unistd.h>
 
 /* Periodic workers do not wake each other. In the second round they see the results of the first,
  * as when the repair finds what a scrub has reported. */
-#define ROUNDS          2
-#define RELEASE_POLL_US 1000
+#define ROUNDS 2
 
 static int64_t left_ns(int64_t until_ns)
 {
     return until_ns - vs_now_ns(&vs_clock_system);
 }
 
-/* close() does not wait for the kernel's RELEASE, which commits, publishes and frees a file. */
-static int releases_wait(struct vsfs *fs, int64_t until_ns)
-{
-    while (fs->releases > 0) {
-        if (left_ns(until_ns) <= 0)
-            return -ETIMEDOUT;
-        usleep(RELEASE_POLL_US);
-    }
-    return 0;
-}
-
 int run_workers_media(struct vsfs *fs, int64_t timeout_ns)
 {
     const int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
-    const int r = releases_wait(fs, until_ns);
+    const int r = files_await_releases(fs, timeout_ns);
 
     return r < 0 ? r : media_worker_idle_wait(fs, left_ns(until_ns));
 }
@@ -103,7 +91,7 @@ static int run_round(struct vsfs *fs, int64_t until_ns, const char **ret_unfinis
     int r;
 
     *ret_unfinished = "the closing of files";
-    r = releases_wait(fs, until_ns);
+    r = files_await_releases(fs, left_ns(until_ns));
     if (r == 0 && fs->nodes != NULL)
         r = daemons_run(fs, until_ns, ret_unfinished);
     if (r == 0) {

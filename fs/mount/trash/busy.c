@@ -5,13 +5,13 @@
  * mount does not respond, files whose last commit was not made by a close count as open. */
 #include "fs/mount/trash/keeper/open_writers.h"
 #include "fs/mount/trash/plan.h"
+#include "fs/mount/tree/files.h"
 #include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define RELEASE_NS (3 * VS_NS_PER_S)
-#define POLL_US    200000
-#define IDLE_S     3600 /* without a response, a file that is unchanged for longer is closed */
+#define POLL_US 200000
+#define IDLE_S  3600 /* without a response, a file that is unchanged for longer is closed */
 
 /* Restoring a name takes nothing away from a writer. */
 static bool disturbs_writer(const struct action *a)
@@ -57,7 +57,7 @@ static void spare_originals(struct plan *p)
 
 void plan_skip_busy(struct plan *p)
 {
-    const int64_t until_ns = vs_now_ns(&vs_clock_system) + RELEASE_NS;
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + FILES_RELEASE_WAIT_NS;
     struct open_writers w;
     int r;
 

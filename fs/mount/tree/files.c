@@ -18,6 +18,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
+
+#define RELEASE_POLL_US 1000
 
 /* ---- opening files ---- */
 
@@ -257,6 +260,18 @@ int files_close_writer(struct vsfs *fs, struct inode *i, bool *ret_last)
 
     *ret_last = files_uncount_writer(i);
     return r;
+}
+
+int files_await_releases(struct vsfs *fs, int64_t timeout_ns)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
+
+    while (fs->releases > 0) {
+        if (vs_now_ns(&vs_clock_system) >= until_ns)
+            return -ETIMEDOUT;
+        usleep(RELEASE_POLL_US);
+    }
+    return 0;
 }
 
 void files_release(struct vsfs *fs, struct file *f)

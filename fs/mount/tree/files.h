@@ -72,6 +72,12 @@ bool files_release_waits(struct file *f);
 /* Free a handle. A writer must call files_close_writer() before. */
 void files_release(struct vsfs *fs, struct file *f);
 
+/* close() does not wait for the kernel's RELEASE, so the caller's next request may overtake it.
+ * This is how long a request waits for that, since a release can hang with its disk. */
+#define FILES_RELEASE_WAIT_NS (3 * VS_NS_PER_S)
+/* Wait until no file is being released. The caller holds no inode->names. -ETIMEDOUT. */
+int files_await_releases(struct vsfs *fs, int64_t timeout_ns);
+
 /* Call wfile_flush(), then store the extended attributes that were set before the first commit. */
 int files_commit(struct vsfs *fs, struct inode *i, enum wfile_flush how);
 
