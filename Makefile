@@ -22,8 +22,9 @@ AR ?= ar
 
 # ---- flags -------------------------------------------------------------------------------------
 
-VARIANTS       := release debug asan tsan coverage
+VARIANTS       := release debug asan tsan coverage lag
 FLAGS_release  := -O2
+FLAGS_lag      := -O2
 FLAGS_debug    := -O0
 FLAGS_asan     := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 FLAGS_tsan     := -O1 -fsanitize=thread -fno-omit-frame-pointer
@@ -104,7 +105,7 @@ REPLAY_PROGRAMS   := $(call test_program,$(call chosen,$(FUZZ_TARGETS)))
 INSTALLING := deps test demo lint
 DEPS_FIRST := $(if $(filter $(INSTALLING),$(MAKECMDGOALS)),deps)
 
-all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|debug|asan|tsan|coverage)
+all: $(addprefix $(BUILD)/,$(PROGRAMS)) ## build the programs (VARIANT=release|debug|asan|tsan|coverage|lag)
 
 # Objects are built again when the command line changes, not whenever a makefile does.
 $(BUILD)/flags: FORCE | $(DEPS_FIRST)
@@ -155,10 +156,14 @@ $(BUILD)/version.o: $(BUILD)/version.c common/base/version.h $(BUILD)/flags
 	@echo "  CC    $<"
 	@$(CC) $(ALL_CFLAGS) -c -o $@ $<
 
+# What a variant links into the programs alone.
+SRCS_lag    := tests/support/twins/lag.c
+LDFLAGS_lag := $(foreach f,pthread_mutex_lock pthread_setname_np files_close_writer fuse_lowlevel_notify_inval_entry,-Xlinker --wrap=$f)
+
 define program_rule
-$(BUILD)/$1: $(call objects,$($1_SRCS)) $(BUILD)/version.o $(call archives,$(patsubst %/,%,$(dir $(firstword $($1_SRCS)))))
+$(BUILD)/$1: $(call objects,$($1_SRCS) $(SRCS_$(VARIANT))) $(BUILD)/version.o $(call archives,$(patsubst %/,%,$(dir $(firstword $($1_SRCS)))))
 	@echo "  LD    $$@"
-	@$(CC) $$(ALL_LDFLAGS) -o $$@ $$^ $$(ALL_LIBS)
+	@$(CC) $$(ALL_LDFLAGS) $(LDFLAGS_$(VARIANT)) -o $$@ $$^ $$(ALL_LIBS)
 endef
 $(foreach p,$(PROGRAMS),$(eval $(call program_rule,$p)))
 

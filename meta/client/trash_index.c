@@ -16,6 +16,9 @@
 #define PREFIX_COST    8    /* A prefix takes as long as scanning about so many records. */
 #define PREFIXES_CHEAP 1024 /* So many are always looked up. */
 
+#define RECENT_MAX        256
+#define RECENT_EVENTS_MAX 4
+
 /* Send the request that `w` has written, and free that. */
 static int request_send(struct meta_client *meta, struct vs_wr *w, struct vs_buf *ret)
 {
@@ -191,11 +194,27 @@ int trash_lookup_visit(struct trash_lookup *l, trash_scan_fn *fn, void *arg)
 
 /* ---- the window ---- */
 
+/* A search from a seq on, and its result. */
+struct recent {
+    struct recent_key {
+        uint64_t state_number, from;
+        struct trash_key prefix;
+        uint32_t name;
+        bool wants_first;
+    } key;
+    size_t count;
+    struct trash_event events[RECENT_EVENTS_MAX];
+};
+
 struct trash_index {
     struct meta_client *meta;
     uint64_t seed;        /* so that nobody can choose names with the same hash */
     pthread_mutex_t lock; /* guards the rest; held while the state is read, so that they ascend */
     uint64_t indexed_end, end;
+    struct trash_state state;
+    uint64_t state_number; /* counts its changes; 0 before the first update */
+    /* The kernel looks up each name of a path for each call, and `ls -l` makes three for a file. */
+    struct recent recent[RECENT_MAX];
     /* The last cut that was found. Times are only corrected downwards, so it never moves back. */
     struct ns_time cut_time;
     uint64_t cut;
@@ -237,6 +256,9 @@ static int read_state(struct trash_index *x, struct trash_state *ret)
         x->cut = 0;
     x->indexed_end = ret->indexed.end;
     x->end = end_of(ret);
+    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): a false change costs only time. */
+    x->state_number += x->state_number == 0 || memcmp(&x->state, ret, sizeof(*ret)) != 0;
+    memcpy(&x->state, ret, sizeof(*ret));
     return 0;
 }
 
@@ -292,13 +314,26 @@ static void remember_cut(struct trash_index *x, struct ns_time time, uint64_t cu
     x->cut = cut <= x->end ? cut : 0;
 }
 
+/* Say whether the record has reached this time. One lookup is faster than the search of a cut. */
+static bool has_reached(struct trash_index *x, uint64_t seq, struct ns_time time)
+{
+    struct vs_buf texts = { 0 };
+    struct trash_record t;
+    const bool has =
+        trash_record_read(x->meta, seq, &texts, &t) == 0 && !ns_time_before(t.time, time);
+
+    vs_buf_close(&texts);
+    return has;
+}
+
 int trash_index_cut(struct trash_index *x, const struct trash_window *w, struct ns_time time,
                     uint64_t *ret)
 {
     const uint64_t end = end_of(&w->state);
     uint64_t seq = recall_cut(x, time);
+    bool has_more = seq == 0 || seq >= end || !has_reached(x, seq, time);
 
-    for (bool has_more = true; has_more && seq < end;) {
+    while (has_more && seq < end) {
         struct vs_buf request = { 0 }, response;
         struct vs_wr wr = vs_wr_init(&request, REQUEST_BYTES_MAX);
         struct vs_rd rd;
@@ -393,12 +428,56 @@ static int take_events(struct trash_scan *scan, const struct trash_record *t)
     return 0;
 }
 
+static bool recent_key_equal(const struct recent_key *a, const struct recent_key *b)
+{
+    return a->state_number == b->state_number && a->from == b->from && a->name == b->name &&
+           a->wants_first == b->wants_first && a->prefix.len == b->prefix.len &&
+           memcmp(a->prefix.b, b->prefix.b, a->prefix.len) == 0;
+}
+
+static struct recent *recent_slot(struct trash_index *x, const struct event_search *q)
+{
+    return &x->recent[vs_mix64(vs_mix64(q->ino) ^ (uint64_t)q->name << 8 ^ q->kind) % RECENT_MAX];
+}
+
+/* 1: `ret` has the result of the same search; 0: it is not known. */
+static int recall_events(struct trash_index *x, const struct recent *slot,
+                         const struct recent_key *key, struct trash_events *ret)
+{
+    VS_LOCK_SCOPE(&x->lock);
+
+    if (!recent_key_equal(&slot->key, key))
+        return 0;
+    for (size_t n = 0; n < slot->count; n++) {
+        if (vs_array_room(ret->v, ret->count, ret->cap) < 0)
+            return -ENOMEM;
+        ret->v[ret->count++] = slot->events[n];
+    }
+    return 1;
+}
+
+/* From a seq on the log is complete, so its events change only with the state. Older records may
+ * leave it unnoticed. */
+static void remember_events(struct trash_index *x, struct recent *slot,
+                            const struct recent_key *key, const struct trash_events *found)
+{
+    VS_LOCK_SCOPE(&x->lock);
+
+    if (key->from == 0 || found->count > RECENT_EVENTS_MAX)
+        return;
+    slot->key = *key;
+    slot->count = found->count;
+    for (size_t n = 0; n < found->count; n++)
+        slot->events[n] = found->v[n];
+}
+
 int trash_index_find(struct trash_index *x, enum trash_key_kind kind, uint64_t ino,
                      const char *name, uint64_t from, struct trash_events *ret)
 {
     struct event_search q = { .index = x, .kind = kind, .ino = ino, .found = ret };
     struct trash_key prefix = kind == TRASH_BY_INODE ? trash_key_inode(ino) : trash_key_dir(ino);
     struct trash_lookup l;
+    struct recent_key key;
     int r;
 
     if (kind == TRASH_BY_NAME) {
@@ -408,13 +487,19 @@ int trash_index_find(struct trash_index *x, enum trash_key_kind kind, uint64_t i
     }
     pthread_mutex_lock(&x->lock);
     lookup_begin(&l, x->meta, from, x->indexed_end, x->end);
+    key = (struct recent_key){ x->state_number, from, prefix, q.name, ret->wants_first };
     pthread_mutex_unlock(&x->lock);
     l.wants_first = ret->wants_first;
     l.needs_all = from != 0;
     ret->count = 0;
+    r = recall_events(x, recent_slot(x, &q), &key, ret);
+    if (r != 0)
+        return r < 0 ? r : 0;
     r = trash_lookup_add(&l, prefix);
     if (r == 0)
         r = trash_lookup_visit(&l, take_events, &q);
     trash_lookup_close(&l);
+    if (r == 0)
+        remember_events(x, recent_slot(x, &q), &key, ret);
     return r;
 }

@@ -1,9 +1,9 @@
 /* trash_index: finds records in the log of the trash by its stored index
  * (meta/trash_index/trash_key.h).
  *
- * Happy path: one request returns the seqs for some keys, and another their records. No record
- * is kept between calls. Records that have no keys yet are read from the log, so an unfinished
- * upgrade only costs time.
+ * Happy path: one request returns the seqs for some keys, and another their records. Only
+ * short results of recent searches are kept, until an update finds another state. Records that have
+ * no keys yet are read from the log, so an unfinished upgrade only costs time.
  *
  * Errors are those of the metadata, and -ENOMEM. Threads: any that may block; one for each lookup.
  */

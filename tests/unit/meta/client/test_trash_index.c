@@ -191,6 +191,7 @@ static void check_index(void)
         const uint64_t from = sample->event.seq >= complete_from ? sample->event.seq : 0;
 
         check_cut(&log, &w, sample->time);
+        check_cut(&log, &w, sample->time); /* It is remembered. */
         check_cut(&log, &w, (struct ns_time){ sample->time.s, sample->time.ns + 1 });
         check_find(&log, TRASH_BY_INODE, sample->event.ino, n % 2 * from, n % 3 == 0);
         check_find(&log, TRASH_BY_DIR, library.dirs[n % DIRS], from, n % 2 == 0);
@@ -336,6 +337,40 @@ static void an_expiry_during_a_search_is_an_error(void **state)
     }
 }
 
+static size_t count_events(struct trash_index *index, uint64_t from, int status)
+{
+    struct trash_events found = { .wants_first = true };
+
+    assert_int_equal(trash_index_find(index, TRASH_BY_DIR, library.dirs[0], NULL, from, &found),
+                     status);
+    free(found.v);
+    return found.count;
+}
+
+static void a_search_is_repeated_only_after_the_log_has_changed(void **state)
+{
+    struct trash_index *index;
+    struct trash_window w;
+    uint64_t from;
+
+    (void)start(state, 0);
+    index = trash_index_new(&library.client);
+    from = state_now().next_seq;
+    assert_int_equal(trash_index_update(index, &w), 0);
+    assert_int_equal(count_events(index, from, 0), 0);
+    log_records(30);
+    for (unsigned round = 0; round < 2; round++) {
+        assert_int_equal(trash_index_update(index, &w), 0);
+        library.requests = 0;
+        assert_int_equal(count_events(index, from, 0), 1);
+        assert_int_equal(library.requests == 0, round == 1);
+    }
+    apply(trash_op_empty(UINT64_MAX));
+    assert_int_equal(trash_index_update(index, &w), 0);
+    (void)count_events(index, from, -ESTALE);
+    trash_index_free(index);
+}
+
 /* ---- large lookups ---- */
 
 static int count_record(struct trash_scan *scan, const struct trash_record *t)
@@ -403,6 +438,7 @@ int main(void)
         NSF_TEST(keys_follow_holds_and_leave_with_their_records),
         NSF_TEST(times_are_found_after_a_clock_was_ahead),
         NSF_TEST(an_expiry_during_a_search_is_an_error),
+        NSF_TEST(a_search_is_repeated_only_after_the_log_has_changed),
         NSF_TEST(a_lookup_spans_pages_and_requests),
         NSF_TEST(malformed_requests_are_refused),
     };
