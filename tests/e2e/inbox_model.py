@@ -13,7 +13,7 @@ import random
 import sys
 import time
 
-from timing import HANG_S
+from timing import HANG_S, await_releases
 
 FINAL = ["a", "b"]
 TEMPORARY = ["a.part", "b.part"]
@@ -104,7 +104,9 @@ class Round:
 
     def close(self, handle):
         self.handles.remove(handle)
-        self.attempt(handle.shared, f"close {handle.fd}", lambda: os.close(handle.fd))
+        if not self.attempt(handle.shared, f"close {handle.fd}", lambda: os.close(handle.fd)):
+            for mount in self.mounts:  # Until then, others can read the bytes that were refused.
+                await_releases(mount)
         if not handle.shared and handle.name in FINAL:
             self.promise(handle.content)
 

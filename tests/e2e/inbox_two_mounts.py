@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from timing import HANG_S
+from timing import HANG_S, await_releases
 
 PAIRS = 25
 
@@ -60,10 +60,9 @@ def tar(vstackfs, mounts):
         (path.parent / "STATUS.BIN").write_bytes(b"status")
         assert path.exists()
         command = [vstackfs, "inbox", "publish", f"{publisher.name}/AVCHD/STATUS.BIN", "--mount", publisher]
-        deadline = time.monotonic() + HANG_S
-        while not (publisher / name).exists():  # The command fails until the mount has got the close.
-            assert time.monotonic() < deadline, name
-            subprocess.run(command, check=False)
+        await_releases(mounts[0])
+        subprocess.run(command, check=True)
+        assert (publisher / name).exists()
         path.unlink()
         os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL))
 

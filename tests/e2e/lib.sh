@@ -356,15 +356,26 @@ vs() {
     timeout "$PATIENCE_S" "$VSTACKFS" "$@" 2>>"$CASE_DIR/vstackfs.err"
 }
 
+# control_command NAME: one without arguments, which must succeed.
+control_command() {
+    local control response
+    exec {control}<>"$MNT/.vstack/control"
+    echo "{\"command\":\"$1\"}" >&"$control" || : # The response has the error.
+    response=$(cat <&"$control")
+    exec {control}>&-
+    jq -e .ok <<<"$response" >/dev/null || fail "$1: $response"
+}
+
+# await_releases: close() returns before the kernel's RELEASE. Only that completes an empty file, drops a write that has
+# failed, and ends the state "open".
+await_releases() {
+    control_command wait-media
+}
+
 # run_workers: the mount and its cluster finish their background work now (fs/mount/report/run_workers.h). What a case checks next is a
 # final state, whereas a poll can see the state from before the work.
 run_workers() {
-    local control response
-    exec {control}<>"$MNT/.vstack/control"
-    echo '{"command":"run-workers"}' >&"$control" || : # The response has the error.
-    response=$(cat <&"$control")
-    exec {control}>&-
-    jq -e .ok <<<"$response" >/dev/null || fail "run-workers: $response"
+    control_command run-workers
 }
 
 # finally_is FILTER VALUE: the status has this value once the background work is done.
@@ -548,7 +559,7 @@ exists() {
 
 # published PATH: a file that was just closed in the inbox is at PATH in the library. The first lookup finds it, or has
 # waited for it for INBOX_EXPECT_WAIT_MS (fs/mount/inbox/inbox.h); then the machine is slow, and the file comes later.
-# Not for empty files: they are complete only with the kernel's RELEASE, which close() does not wait for.
+# An empty file needs await_releases first.
 published() {
     local began_us=${EPOCHREALTIME/./}
     [ ! -e "$1" ] || return 0

@@ -77,10 +77,7 @@ await_stored() {
 
 # Wait until every stored video has its description, which a hold needs of the old one.
 described() {
-    exec {control}<>"$MNT/.vstack/control"
-    echo '{"command":"wait-media"}' >&"$control"
-    jq -e .ok <&"$control" >/dev/null || fail "the videos were not described"
-    exec {control}>&-
+    control_command wait-media
 }
 
 # tree_of DIR: like fingerprint, with the extended attributes and link counts, without the times of directories.

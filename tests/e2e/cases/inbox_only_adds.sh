@@ -66,7 +66,8 @@ exists "$MNT/Family/old.txt"
 
 touch "$MNT/inbox/.nomedia" "$MNT/inbox/Friends/.nomedia"
 echo '*' >"$MNT/inbox/.plexignore"
-await 10 exists "$MNT/Friends/.nomedia"
+await_releases
+published "$MNT/Friends/.nomedia"
 "$ROOT/tests/e2e/pieces.py" "$WORK/video" "$MNT/inbox/disc.iso" --share 0 50
 await "$PATIENCE_S" waits_for disc.iso "never written"
 refute vs safe "$MNT/inbox/disc.iso" | finds 'never written'

@@ -95,8 +95,8 @@ for card in 1 2 3; do
     [ $card = 1 ] || echo "text $card" >"$WORK/card$card/DCIM/CAM_0001.SRT"
     cp -r "$WORK/card$card/DCIM" "$MNT/inbox/"
     if [ $card = 1 ]; then
-        published "$MNT/DCIM/CAM_0001.MP4"
-        await 10 exists "$MNT/DCIM/.plexignore"
+        await_releases
+        for name in .plexignore CAM_0001.MP4; do published "$MNT/DCIM/$name"; done
     else
         for type in MP4 SRT; do await "$PATIENCE_S" exists "$MNT/DCIM/CAM_0001 ($card).$type"; done
     fi

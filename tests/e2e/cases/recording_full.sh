@@ -29,6 +29,7 @@ at_least "bytes that are kept" "$kept" $((free / 2))
 timely at_least "bytes that are kept" "$kept" $((free * 9 / 10))
 grep -q "camera.ts.part: the library is full -> a write at offset $kept gets ENOSPC" "$DATA/vstackfs.log"
 refute cp "$bytes" "$MNT/old.ts"
+await_releases
 equal "after a failed overwrite" "$(cat "$MNT/old.ts")" old
 is_interrupted "$MNT" camera.ts
 
