@@ -35,7 +35,8 @@ done
 for n in 1 2 3 5; do mv "$DATA/nodes/n$n" "$aside/"; done
 vs_mount
 refute cp "$WORK/noise.bin" "$MNT/refused.bin"
-expect_errno ENOENT open "$MNT/noise-4.bin" r
+await_releases
+expect_errno ENOENT open "$MNT/refused.bin" r
 refute cp "$WORK/noise.bin" "$MNT/inbox/noise-4.bin"
 expect_errno ENOENT open "$MNT/noise-4.bin" r
 grep -q 'Input/output error' "$CASE_DIR/said" || fail "cp was refused otherwise: $(cat "$CASE_DIR/said")"

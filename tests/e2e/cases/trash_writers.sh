@@ -12,8 +12,9 @@ echo old >"$MNT/old.ts"
 await "$PATIENCE_S" exists "$other/old.ts"
 
 # Python writes, because a shell closes a copy of the descriptor for each command, which commits the file.
-python3 - "$VSTACKFS" "$MNT" "$other" "$WORK/recording" <<'END'
+PYTHONPATH=$ROOT/tests/e2e python3 - "$VSTACKFS" "$MNT" "$other" "$WORK/recording" <<'END'
 import json, os, subprocess, sys, time
+from timing import await_releases
 vstackfs, mount, other, recording = sys.argv[1:]
 data = open(recording, "rb").read()
 
@@ -52,6 +53,7 @@ for restorer in (mount, other):
         file.write(b"never committed")
         reader = open(f"{mount}/read.ts", "rb")
         os.unlink(f"{mount}/read.ts")
+    await_releases(mount)  # A writer that is still there continues in the restored file.
     subprocess.run([vstackfs, "trash", "restore", f"{restorer}/read.ts"], check=True)
     deadline = time.monotonic() + 60
     while not os.path.exists(f"{mount}/read.ts") or open(f"{mount}/read.ts", "rb").read() != data:
