@@ -158,7 +158,7 @@ $(BUILD)/version.o: $(BUILD)/version.c common/base/version.h $(BUILD)/flags
 
 # What a variant links into the programs alone.
 SRCS_lag    := tests/support/twins/lag.c
-LDFLAGS_lag := $(foreach f,pthread_mutex_lock pthread_setname_np files_close_writer fuse_lowlevel_notify_inval_entry,-Xlinker --wrap=$f)
+LDFLAGS_lag := $(foreach f,pthread_mutex_lock pthread_setname_np files_close_writer,-Xlinker --wrap=$f)
 
 define program_rule
 $(BUILD)/$1: $(call objects,$($1_SRCS) $(SRCS_$(VARIANT))) $(BUILD)/version.o $(call archives,$(patsubst %/,%,$(dir $(firstword $($1_SRCS)))))
