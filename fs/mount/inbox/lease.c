@@ -269,7 +269,10 @@ int inbox_lease_name(struct vsfs *fs, struct inbox_name at, struct inbox_lease *
     if (r != 1 && r != -EAGAIN)
         return r;
     inbox_lease_all_names_end(fs->inbox); /* It would keep this thread out, too. */
-    return lease_wait(lease, hash);
+    r = lease_wait(lease, hash);
+    if (r == 0)
+        inbox_indexes_catch_up(fs);
+    return r;
 }
 
 int inbox_lease_card(struct vsfs *fs, struct inbox_name at, bool waits, struct inbox_lease *lease)

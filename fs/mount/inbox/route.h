@@ -51,6 +51,8 @@ int inbox_stat_folded(struct vsfs *fs, struct inbox_name *at, struct ns_attr *re
 int inbox_index_may_have_twin(struct vsfs *fs, struct inbox_name at);
 /* A rename may have made this name. */
 void inbox_index_note(struct inbox *b, struct inbox_name at);
+/* Note the renames by other mounts that the change feed has not delivered yet. (waits) */
+void inbox_indexes_catch_up(struct vsfs *fs);
 /* The caller holds b->lock, or is the only thread. */
 void inbox_indexes_expire(struct inbox *b, int64_t now_ns);
 

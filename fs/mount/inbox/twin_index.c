@@ -7,6 +7,7 @@
  * forgets a name, so a match is confirmed by a lookup. Failure: the search returns the error. */
 #include "common/base/cleanup.h"
 #include "fs/mount/inbox/parts.h"
+#include "meta/model/feed_change.h"
 #include "meta/model/name.h"
 #include <errno.h>
 #include <stdlib.h>
@@ -140,6 +141,24 @@ void inbox_index_note(struct inbox *b, struct inbox_name at)
     x = index_find(b, at.dir);
     if (x != NULL && index_add(x, at.text, at.len) < 0)
         index_delete(b, x);
+}
+
+void inbox_indexes_catch_up(struct vsfs *fs)
+{
+    struct meta_req q = { .op = META_CHANGES, .after = fs->feed_slot };
+    int r = meta_call(fs->meta, &q);
+    const bool may_be_cut_off = q.bytes.len + FEED_RECORD_BYTES_MAX >= FEED_ANSWER_BYTES_MAX;
+    struct feed_walk walk = feed_walk_init(q.bytes.data, q.bytes.len);
+    struct feed_change c;
+
+    while (r >= 0 && (r = feed_walk_next(&walk, &c)) == 1)
+        if (c.what == FEED_NAME)
+            inbox_index_note(fs->inbox, inbox_name(c.dir, c.name, c.name_len));
+    vs_buf_close(&q.bytes);
+    if (r < 0 || q.reset || may_be_cut_off) {
+        VS_LOCK_SCOPE(&fs->inbox->lock);
+        inbox_indexes_expire(fs->inbox, INT64_MAX);
+    }
 }
 
 /* ---- searching ---- */

@@ -265,6 +265,29 @@ static void a_mount_that_is_frozen_at_any_moment_of_a_mkdir_makes_no_twin(void *
     } while (newcomer.has_run);
 }
 
+static void a_rename_by_another_mount_counts_before_the_feed_has_it(void **state)
+{
+    const struct ns_entry rename = { .kind = NS_E_RENAME,
+                                     .parent = ROOT,
+                                     .name = "a",
+                                     .name_len = 1,
+                                     .new_parent = ROOT,
+                                     .new_name = "clip",
+                                     .new_name_len = 4 };
+    struct names_rig *r = *state;
+
+    become_only_mount(r);
+    mount_entry(r->fs, NS_E_MOUNT, OTHER_MOUNT);
+    names_rig_put(r, INBOX, "a", "one");
+    names_rig_settle(r);
+    names_rig_put(r, INBOX, "b", "two"); /* The index has read "a" now. */
+    names_rig_settle(r);
+    assert_int_equal(vsfs_change(r->fs, &rename, NULL), 0);
+    names_rig_put(r, INBOX, "CLIP", "three");
+    names_rig_settle(r);
+    names_rig_check(r, ROOT, "CLIP (2)", "three");
+}
+
 static void the_only_mount_takes_one_lease_for_a_run_of_files(void **state)
 {
     struct names_rig *r = *state;
@@ -311,6 +334,7 @@ int main(void)
         cmocka_unit_test(a_mount_that_starts_at_any_moment_of_a_publish_makes_no_twin),
         cmocka_unit_test(a_mount_that_is_frozen_at_any_moment_of_a_mkdir_makes_no_twin),
         NAMES_TEST(the_only_mount_takes_one_lease_for_a_run_of_files),
+        NAMES_TEST(a_rename_by_another_mount_counts_before_the_feed_has_it),
         NAMES_TEST(the_lease_of_all_names_ends_with_its_last_user_once_there_is_another_mount),
     };
 
