@@ -188,6 +188,14 @@ static struct node_set stores_for_required(const struct segment_copy *c,
     return found >= c->required ? with_space : *usable;
 }
 
+static bool are_all_buckets(const struct up_candidate *stores, unsigned count)
+{
+    for (unsigned e = 0; e < count; e++)
+        if (stores[e].place != VS_PLACE_BUCKET)
+            return false;
+    return count > 0;
+}
+
 /* Choose stores that are up, beginning with a different one each time. */
 static void copy_choose(struct segment_copy *c, const struct upload_disks *disks)
 {
@@ -204,6 +212,8 @@ static void copy_choose(struct segment_copy *c, const struct upload_disks *disks
             node_set_add(&usable, e);
     if (c->required > 0)
         usable = stores_for_required(c, looked, count, &usable);
+    else if (env->needs_segment_copy || are_all_buckets(looked, count))
+        c->required = 1;
     up_disks_mark_locked(env, disks, looked, count);
     c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
     if (c->session->is_metadata)

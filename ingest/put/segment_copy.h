@@ -7,9 +7,10 @@
  * without any copy, since the registers have everything. A copy that is written after its segment
  * was given up stays on the store until the next audit finds it.
  *
- * Two kinds fail without the copies that segment_copy_require() asks for. Only those of the
- * metadata snapshot lead a salvage to its chunks and to the keys. And a backup (needs_segment_copy)
- * is restored by a salvage, and may not be mounted long enough for a repair.
+ * Only the segment copies of the metadata snapshot lead a salvage to its chunks and to the keys, so
+ * it fails without the copies that segment_copy_require() asks for. No repair can make a first
+ * copy. So every upload needs one if the library is a backup (needs_segment_copy), or is all in
+ * buckets, where one outage or quota refuses all copies.
  *
  * Threads: any; it takes the lock of the env. */
 #ifndef VS_INGEST_PUT_SEGMENT_COPY_H

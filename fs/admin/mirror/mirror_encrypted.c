@@ -194,7 +194,7 @@ static int start_mount(struct mirror_encrypted *e, bool is_new)
                                   "-f",
                                   is_new ? "--encrypt" : "--existing",
                                   "-o",
-                                  only_reads ? "ro" : "rw,self-contained",
+                                  only_reads ? "ro,self-contained" : "rw,self-contained",
                                   "--key-file",
                                   e->key_file,
                                   "--data",

@@ -447,6 +447,14 @@ int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
     return 0;
 }
 
+/* A backup has one copy of the snapshot's segment, which has the keys. Each of its runs ends here.
+ */
+static bool copy_lacks_segment(struct meta_copy *m)
+{
+    return m->fs->opt.self_contained &&
+           meta_copy_check_segments(m->fs, NS_INO_COPY) == -VS_ECORRUPT;
+}
+
 /* Write a last snapshot if the log is not enough. Returns whether the nodes have every change. */
 static bool copy_at_stop(struct meta_copy *m, const struct meta_tail_state *t)
 {
@@ -455,7 +463,8 @@ static bool copy_at_stop(struct meta_copy *m, const struct meta_tail_state *t)
     const bool may_succeed = m->failures == 0 || store_set_up_count(stores) == stores->count;
     struct meta_backup_result made;
 
-    if ((lacks_change || t->lacks_effects || copy_may_be_damaged(m)) && may_succeed &&
+    if (may_succeed &&
+        (lacks_change || t->lacks_effects || copy_may_be_damaged(m) || copy_lacks_segment(m)) &&
         copy_with_tail(m->fs, NULL, &made) == 0)
         return true;
     return !lacks_change && t->needed_ns == 0;

@@ -2,7 +2,9 @@
 #include "fs/mount/metadata_log/meta_copy_check.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
+#include "common/os/waiter.h"
 #include "fs/mount/read/content.h"
+#include "ingest/put/segment_copy.h"
 #include "meta/client/sums_read.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/store_domains.h"
@@ -116,5 +118,57 @@ int meta_copy_is_misplaced(struct vsfs *fs)
     content_put(content);
     for (size_t i = 0; r == 0 && i < count; i++)
         r = chunk_is_misplaced(fs, &places, &chunks[i].id);
+    return r;
+}
+
+/* ---- segment copies ---- */
+
+struct copy_stat {
+    struct store_stat stat;
+    struct waiter waiter;
+};
+
+static void stat_done(struct store_stat *s)
+{
+    waiter_wake(&vs_container_of(s, struct copy_stat, stat)->waiter);
+}
+
+static int copy_verify(struct chunk_store *store, struct frag_key key)
+{
+    struct copy_stat s = { .stat = { .key = key, .verify = true, .done = stat_done },
+                           .waiter = WAITER_INIT };
+
+    if (store == NULL)
+        return -VS_EDOWN;
+    chunk_store_stat(store, &s.stat);
+    waiter_wait(&s.waiter);
+    return s.stat.status;
+}
+
+static int segment_check(struct store_set *stores, const struct vs_id *id)
+{
+    bool may_exist = false;
+
+    for (uint8_t copy = 0; copy < SEGMENT_COPY_STORES; copy++) {
+        for (unsigned i = 0; i < stores->count; i++) {
+            const struct frag_key key = { *id, copy, 1 };
+            const int r = copy_verify(atomic_load(&stores->entries[i].store), key);
+
+            if (r == 0)
+                return 0;
+            may_exist |= r != -ENOENT && r != -VS_ECORRUPT;
+        }
+    }
+    return may_exist ? -VS_EDOWN : -VS_ECORRUPT;
+}
+
+int meta_copy_check_segments(struct vsfs *fs, uint64_t ino)
+{
+    struct content *content = NULL;
+    int r = content_load_wait(fs->meta, ino, &content, NULL);
+
+    for (uint32_t n = 0; r == 0 && n < content->head.segment_count; n++)
+        r = segment_check(&fs->stores, &content->head.segments[n].id);
+    content_put(content);
     return r;
 }

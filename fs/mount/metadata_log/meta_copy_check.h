@@ -18,4 +18,9 @@ int meta_copy_count_lost(struct vsfs *fs, uint64_t *ret);
  * after tiering by an earlier version; 0: none has. */
 int meta_copy_is_misplaced(struct vsfs *fs);
 
+/* Check that each manifest segment of a file, or of NS_INO_COPY, has an intact copy on a store.
+ * Only a salvage needs them. -VS_ECORRUPT: one has none; -VS_EDOWN: only a store that fails may
+ * have it. */
+int meta_copy_check_segments(struct vsfs *fs, uint64_t ino);
+
 #endif

@@ -218,7 +218,8 @@ static const struct conf_option options[] = {
       "Commit an open file this long after a change, which limits what a crash loses. Default: 20.",
       .max = 86400 },
     { "-o self-contained", conf_switch, AT(fs.self_contained),
-      "Fail a commit that the nodes could not restore without DATA. Encrypted mirrors use it." },
+      "Fail a commit or a verification of a file that the nodes could not restore without DATA. "
+      "Encrypted mirrors use it." },
     { "-o lease=SECONDS", conf_number, AT(fs.lease_s),
       "How long a silent mount protects its open files from garbage collection. It must be the "
       "same for all mounts of a cluster. Default: 30.",

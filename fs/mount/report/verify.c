@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
 #include "common/os/waiter.h"
+#include "fs/mount/metadata_log/meta_copy_check.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/safe.h"
@@ -123,6 +124,15 @@ static int chunks_verify(struct verification *w, uint64_t from, struct verify_re
     return r;
 }
 
+static int segments_verify(struct vsfs *fs, uint64_t ino, struct verify_result *ret)
+{
+    const int r = meta_copy_check_segments(fs, ino);
+
+    ret->damaged += r == -VS_ECORRUPT;
+    ret->skipped += r == -VS_EDOWN;
+    return r == -VS_ECORRUPT || r == -VS_EDOWN ? 0 : r;
+}
+
 int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_result *ret)
 {
     VS_AUTO_FREE uint8_t *bytes = malloc(MF_CHUNK_BYTES_MAX);
@@ -135,6 +145,8 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
     r = safe_reader_new(fs, &w.reader);
     if (r == 0)
         r = chunks_verify(&w, from, ret);
+    if (r == 0 && from == 0 && fs->opt.self_contained)
+        r = segments_verify(fs, ino, ret);
     if (r == 0 && ret->unreadable > 0 && !file_info_is_current(fs, &w.info))
         *ret = (struct verify_result){ 0 };
     if (r == 0 && ret->unreadable > 0)

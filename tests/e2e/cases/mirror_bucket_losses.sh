@@ -24,6 +24,13 @@ mirror 1 '[.complete, .copied]' '[false,0]' "$home" "$bucket"
 s3_faults '{}'
 mirror 0 '[.complete, .copied]' '[true,1]' "$home" "$bucket"
 
+echo "== the bucket has lost all lists, also that with the keys; --verify makes the files restorable again"
+find "$CASE_DIR/s3/films" -regextype egrep -regex ".*${SEGMENT_KEYS//\//%2F}.*" -delete
+mirror 3 '[.copied, (.damaged | length)]' '[2,2]' --verify "$home" "$bucket"
+new_library "$home"
+mirror 0 .restore.copied 2 --restore --force "$bucket" "$home" "${access[@]}" # The run's own records stay lost.
+same "$WORK/large" "$home/large"
+
 echo "== the bucket has lost a chunk, and the machine is gone"
 find "$CASE_DIR/s3/films" -type f -size +1000k -print -delete | finds chunk
 new_library "$home"
@@ -34,3 +41,10 @@ finds 'LOST: large: ' <"$WORK/warnings"
 same "$WORK/small" "$home/small"
 absent "$home/large"
 MNT=$home DATA=$home.data vs_umount
+
+echo "== a library in a bucket stores no file without its list either"
+PREFIX=$PREFIX-library s3_mount
+s3_faults "{\"full_for\": \"$SEGMENT_KEYS\"}"
+refute cp "$WORK/small" "$MNT/refused"
+tail -n 1 "$CASE_DIR/said" | finds 'No space left'
+s3_faults '{}'
