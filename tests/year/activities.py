@@ -42,7 +42,7 @@ def copy_again_with_interruption(home):
     path = some_video(home, home.dice.choice((FAMILY, ARCHIVE)))
     data = read(path)
     home.write(path, data[:len(data) * 2 // 3])
-    home.finish('wait-media')
+    home.await_descriptions()
     home.host.pause(2)
     home.write(path, data)
 
@@ -224,7 +224,7 @@ def delete_from_archive(home):
 
 def trim_old_video(home):
     home.write(STUDIO + '/interview.mkv', home.video(), age_days=30)
-    home.finish('wait-media')
+    home.await_descriptions()
     home.write(STUDIO + '/interview.mkv', home.video('short'))
 
 

@@ -99,20 +99,20 @@ class Home:
         disks = [word for disk in self.disks for word in ('--disk', disk)]
         self.must('vstackfs', '--data', '/var/lib/vstack', *disks, '--alert-command', ALERT_COMMAND, LIBRARY)
 
-    def finish(self, command):
+    def await_descriptions(self):
         """The hurried clock also shortens the mount's own timeout, so the limit is kept here."""
         deadline = time.monotonic() + self.settings.patience
-        while not (response := self.control(command))['ok']:
+        while not (response := self.wait_media())['ok']:
             assert time.monotonic() < deadline, response
 
-    def control(self, command):
+    def wait_media(self):
         with open(LIBRARY + '/.vstack/control', 'r+b', buffering=0) as control, self.host.hurried(0.2):
-            control.write(json.dumps({'command': command}).encode())
+            control.write(b'{"command":"wait-media"}')
             return json.loads(control.read(4096))
 
     def pass_hours(self, hours):
         """The background work gets half a minute of them."""
-        self.finish('wait-media')
+        self.await_descriptions()
         self.host.set_clocks(int(hours * HOUR_S), BACKGROUND_S)
         time.sleep(TICK_S * 1.25)
 
@@ -134,6 +134,14 @@ class Home:
         """Return the command with this word that `status` prints."""
         commands = [remedy.get('command', '') for problem in self.faults() for remedy in problem['remedies']]
         return next((shlex.split(command) for command in commands if word in command.split()), None)
+
+    def await_alarm(self, path):
+        """A replaced video is judged a moment after its description. Only then does a mirror keep its copy in place."""
+        deadline = time.monotonic() + self.settings.patience
+        while not any('alarm' in entry for entry in json.loads(self.must('vstackfs', 'trash', 'ls', '--json', path))['entries']):
+            if time.monotonic() > deadline:
+                raise Violation('damage raises no alarm', path)
+            self.pass_hours(0.01)
 
     def new_alerts(self):
         lines = read(ALERTS).splitlines()
@@ -163,8 +171,6 @@ class Home:
     def run_mirror(self):
         if not self.settings.has_mirror:
             return
-        if self.expects_alarm:  # A replaced video freezes its copy once it is judged, a second later.
-            self.finish('run-workers')
         result = self.run('vstackfs', 'mirror', LIBRARY, MIRROR)
         if result.code != 0 and not self.expects_alarm:
             self.record.failed_mirror_runs.append(f'day {self.day}: {result.output}')

@@ -105,6 +105,7 @@ class Year:
                 record.is_caught = home.wait_until(home.new_alerts)
                 home.run_mirror()
             else:
+                home.await_alarm(next(reversed(lost)))
                 self.live_day()
         if record.is_caught and home.settings.has_mirror:
             self.check_mirror_has(path for path in lost if path.endswith('.mkv'))

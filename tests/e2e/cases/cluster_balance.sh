@@ -13,8 +13,8 @@ vs node add "$CASE_DIR/more" --cluster "$DATA/cluster.json"
 await 60 status_is '.repair.chunks_moved > 0' true
 cl_kill9_metas "$(cl_leader)"
 await 90 status_is '.repair | .state == "idle" and .chunks_to_move == 0' true
-# The interrupted moves may have left copies on the new node, which the start of a mount removes.
-cl_remount
+# The interrupted moves may have left copies on their sources and targets, which only an audit removes.
+vs gc --yes --mount "$MNT"
 await 90 status_is "$EQUALLY_FULL" true
 reads_back "all nodes hold the same"
 await 60 status_is .chunks_degraded 0
