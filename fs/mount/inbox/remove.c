@@ -301,8 +301,10 @@ static void rewrite_begins(struct vsfs *fs, struct inbox_name original)
     struct inbox_task wait;
     struct ns_attr attr;
 
-    if (inbox_stat(fs, original, &attr) == 0) /* Its publish may be due, but not done yet. */
+    if (inbox_stat(fs, original, &attr) == 0) { /* Its publish may be due, but not done yet. */
+        (void)files_await_releases(fs, FILES_RELEASE_WAIT_NS);
         (void)inbox_settle(fs, &(struct inbox_settle){ .ino = attr.ino, .at = original });
+    }
     if (inbox_waiting_find(fs->inbox, attr.ino, &wait) && wait.why == INBOX_FOR_STEM)
         (void)inbox_settle(fs, &wait.s);
     if (inbox_alias_place(fs, original, &file.place) < 0 || inbox_stat(fs, file.place, &attr) < 0)
