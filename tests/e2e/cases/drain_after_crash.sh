@@ -15,7 +15,7 @@ await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
 cl_down
 cl_up # This start writes a snapshot for the new node, so the next one needs none.
 mkdir "$MNT/before"
-await "$PATIENCE_S" status_is .metadata_copy_lag_ms 0
+finally_is .metadata_copy_lag_ms 0 # The snapshot is written too, and the old one is deleted.
 
 before=$(n1_fragments)
 cl_signal STOP n2 n3 n4 n5 n6
