@@ -64,6 +64,7 @@ echo other >archive/other && mv archive/other archive/replaced
 echo second >archive/twice
 run_hours 2
 echo third >archive/twice
+await_releases
 trash_is .trash.alarm_files 3
 undo_as_advised
 finds 'newer content of 1 file (6 B) went to the trash' <"$WORK/undone"
