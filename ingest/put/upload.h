@@ -39,10 +39,9 @@ struct upload;
 struct upload_env_config {
     struct store_set *stores;
     struct meta_client *meta;
-    struct vs_exec *exec; /* runs the coding and hashing; owned by the caller */
-    /* finds keyframes of live streams; if it is NULL, files are cut by size */
-    struct cutter *cutter;
-    size_t budget_bytes; /* size of the memory budget; 0 means UPLOAD_BUDGET_BYTES_DEFAULT */
+    struct vs_exec *exec;  /* runs the coding and hashing; owned by the caller */
+    struct cutter *cutter; /* finds keyframes of live streams; NULL: files are cut by size */
+    size_t budget_bytes;   /* size of the memory budget; 0 means UPLOAD_BUDGET_BYTES_DEFAULT */
     const struct vs_clock *clock;
     uint64_t mount;          /* the mount that its sessions belong to, or 0 */
     _Atomic bool *missed;    /* set when a replaced fragment could not be deleted; may be NULL */

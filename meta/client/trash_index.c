@@ -256,7 +256,8 @@ static int read_state(struct trash_index *x, struct trash_state *ret)
         x->cut = 0;
     x->indexed_end = ret->indexed.end;
     x->end = end_of(ret);
-    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): a false change costs only time. */
+    /* A false change costs only time. */
+    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison,cert-exp42-c,cert-flp37-c) */
     x->state_number += x->state_number == 0 || memcmp(&x->state, ret, sizeof(*ret)) != 0;
     memcpy(&x->state, ret, sizeof(*ret));
     return 0;

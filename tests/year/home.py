@@ -138,7 +138,8 @@ class Home:
     def await_alarm(self, path):
         """A replaced video is judged a moment after its description. Only then does a mirror keep its copy in place."""
         deadline = time.monotonic() + self.settings.patience
-        while not any('alarm' in entry for entry in json.loads(self.must('vstackfs', 'trash', 'ls', '--json', path))['entries']):
+        command = ('vstackfs', 'trash', 'ls', '--json', path)
+        while not any('alarm' in entry for entry in json.loads(self.must(*command))['entries']):
             if time.monotonic() > deadline:
                 raise Violation('damage raises no alarm', path)
             self.pass_hours(0.01)

@@ -1,8 +1,8 @@
 /* daemon: recognises and ends background processes of V-Stack. */
 #include "fs/admin/up/daemon.h"
 #include "common/base/cleanup.h"
-#include "common/os/proc_stat.h"
 #include "common/os/text_file.h"
+#include "common/text/proc_stat.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>

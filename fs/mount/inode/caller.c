@@ -1,8 +1,8 @@
 /* caller: reads the capabilities and signals of a process from /proc (proc(5)). */
 #include "fs/mount/inode/caller.h"
 #include "common/base/cleanup.h"
-#include "common/os/proc_stat.h"
 #include "common/os/text_file.h"
+#include "common/text/proc_stat.h"
 #include <limits.h>
 #include <linux/capability.h>
 #include <signal.h>

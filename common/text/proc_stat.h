@@ -1,8 +1,8 @@
 /* proc_stat: the numbers in the text of /proc/PID/stat (proc_pid_stat(5)).
  *
  * Reading that file blocks while the process is in execve(). Pure. */
-#ifndef VS_COMMON_OS_PROC_STAT_H
-#define VS_COMMON_OS_PROC_STAT_H
+#ifndef VS_COMMON_TEXT_PROC_STAT_H
+#define VS_COMMON_TEXT_PROC_STAT_H
 
 #include <stdint.h>
 

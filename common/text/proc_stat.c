@@ -1,5 +1,5 @@
 /* proc_stat: see the header. */
-#include "common/os/proc_stat.h"
+#include "common/text/proc_stat.h"
 #include <stdlib.h>
 #include <string.h>
 
