@@ -17,6 +17,7 @@ DAEMON_PID=''
 equal "exit code" "$rc" 1
 grep -q 'Its directory .*was removed.* -> exiting, to be restarted' "$CASE_DIR/daemon.err" ||
     fail "the log says: $(cat "$CASE_DIR/daemon.err")"
+rm -f "$NODE_DATA"/* # It may have written a file there before it noticed.
 node_refused 'is empty, but should hold node n1; is its disk mounted' \
     --id n1 --listen 127.0.0.1:0 --data "$NODE_DATA" --existing
 

@@ -73,7 +73,7 @@ settle_and_unmount
 only 1234
 vs_mount
 unknown_files | finds "wedding.mkv=$((3 * INLINE))"
-status_is .cause other_history || fail "the cause is $(vs_status .cause)"
+await "$PATIENCE_S" status_is .cause other_history # Until the repair has ended, degraded chunks come first.
 refute vs gc --yes --mount "$MNT"
 settle_and_unmount
 recover_merges

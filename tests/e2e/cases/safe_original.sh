@@ -105,6 +105,7 @@ says unknown ': unknown' "$MNT/crashed"
 
 # ---- the content comes from the nodes, although the caches have it ----
 same "$CARD/large.bin" "$MNT/card/large.bin"
+run_workers # The first scrub would find the damage.
 python3 - "$DATA"/nodes/n[123] <<'EOF'
 import pathlib, sys
 for path in (p for d in sys.argv[1:] for p in pathlib.Path(d).rglob("*") if p.is_file()):

@@ -32,12 +32,13 @@ make_bytes "$WORK/video6" $((2 * INLINE))
 cp "$WORK/video6" "$MNT/"
 stop_logged
 
-# n1 is taken for dead and removed. Then two other disks fail, and n1 turns out to work.
+# n1 is taken for dead and removed, and turns out to work. Another disk has failed, so the repair cannot replace n1 meanwhile.
 mv "$CASE_DIR/e1" "$CASE_DIR/shelf"
+rm -r "$CASE_DIR/e2"
 vs_mount
 vs node remove n1 --force --mount "$MNT" >/dev/null
+run_workers
 stop_logged
-rm -r "$CASE_DIR/e2"
 salvage_from shelf e3 e4 clone e5
 finds 'draining node n1' "$CASE_DIR/salvage.out" || fail "$(cat "$CASE_DIR/salvage.out")"
 finds 'clone/.node: not used' "$CASE_DIR/salvage.out" || fail "$(cat "$CASE_DIR/salvage.out")"
