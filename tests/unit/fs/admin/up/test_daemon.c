@@ -86,8 +86,10 @@ static void a_kernel_thread_has_not_ended(void **state)
     size_t len;
 
     (void)state;
-    if (text_file_load("/proc/2/comm", 64, &name, &len) < 0 || strcmp(name, "kthreadd\n") != 0)
-        skip(); /* A container sees none. */
+    if (text_file_load("/proc/2/comm", 64, &name, &len) < 0 || strcmp(name, "kthreadd\n") != 0) {
+        print_message("no kernel thread is visible here\n");
+        skip();
+    }
     assert_false(daemon_has_ended(2));
 }
 
