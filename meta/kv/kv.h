@@ -42,7 +42,7 @@ struct kv_ops {
 };
 
 struct kv {
-    const struct kv_ops *ops;
+    const struct kv_ops *_Atomic ops; /* tests replace them in a running replica */
 };
 
 /* The two kinds of database need different options: acceptor/ must never drop records after a

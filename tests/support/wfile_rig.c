@@ -6,6 +6,7 @@
 #include "fs/mount/inode/inode_table.h"
 #include "fs/mount/jobs/lost_files.h"
 #include "fs/mount/tree/files.h"
+#include "fs/mount/write/orphan.h"
 #include "ingest/put/chunk.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/model/place_value.h"
@@ -104,6 +105,7 @@ void rig_close(struct rig *r)
     struct vsfs *fs = &r->fs;
 
     rig_stores_down(r, RIG_STORES, false);
+    orphan_wait();
     census_keeper_free(fs->census);
     collect_stop(fs->collect);
     vs_exec_stop(fs->ops);

@@ -1,6 +1,6 @@
 /* The first command after a mount reads the keys of its folder, however long the log is. */
 #include "common/base/list.h"
-#include "meta/gc/collect.h"
+#include "fs/mount/write/orphan.h"
 #include "meta/model/schema.h"
 #include "meta/replica/replica_impl.h"
 #include "tests/support/trash_snapshot_rig.h"
@@ -51,18 +51,15 @@ static int counted_scan(struct kv *kv, const void *from, size_t from_len, const 
 
 static void count_reads(struct names_rig *r)
 {
-    struct vsfs *fs = r->fs;
-    struct kv *kv = vs_container_of(fs->meta, struct meta_replica, client)->ns;
+    struct kv *kv = vs_container_of(r->fs->meta, struct meta_replica, client)->ns;
     static struct kv_ops ops;
 
     real_ops = kv->ops;
     ops = *real_ops;
     ops.get = counted_get;
     ops.scan = counted_scan;
-    collect_stop(fs->collect); /* It reads the store. */
+    orphan_wait(); /* Its entries read the same tables. */
     kv->ops = &ops;
-    assert_int_equal(collect_start(&fs->collect, fs->meta, &fs->stores, fs->key, fs->ops), 0);
-    collect_set_logged(fs->collect, UINT64_MAX);
 }
 
 /* Each day has every kind of change, in a directory that is renamed and then deleted. */
