@@ -12,7 +12,9 @@
 
 #define KEYS_FORMAT 1
 
-static const struct secret_cost usual_cost = { .log_n = 17, .r = 8, .p = 1 };
+static const struct secret_cost costs[] = {
+    [KEY_CHOSEN] = { .log_n = 17, .r = 8, .p = 1 }, [KEY_RANDOM] = { .log_n = 10, .r = 8, .p = 1 }
+};
 /* What a key is wrapped as: it belongs to no chunk. */
 static const struct vs_id no_id;
 
@@ -163,10 +165,10 @@ int key_slots_open(const struct key_slots *s, const struct key_secret *secret,
     return r;
 }
 
-int key_slots_add(struct key_slots *s, const struct key_secret *secret, const struct crypt_key *key,
-                  uint64_t now_s)
+int key_slots_add(struct key_slots *s, const struct key_secret *secret, enum key_origin origin,
+                  const struct crypt_key *key, uint64_t now_s)
 {
-    struct key_slot slot = { .number = 1, .made_s = now_s, .cost = usual_cost };
+    struct key_slot slot = { .number = 1, .made_s = now_s, .cost = costs[origin] };
     struct crypt_key own;
     int r = key_slots_open(s, secret, &own);
 

@@ -51,9 +51,14 @@ int key_slots_print(const struct key_slots *s, struct vs_buf *ret);
 /* Find the slot of this secret, and unwrap the key. Returns the index of the slot. */
 int key_slots_open(const struct key_slots *s, const struct key_secret *secret,
                    struct crypt_key *ret);
+
+enum key_origin {
+    KEY_CHOSEN, /* by a person, so each guess must be expensive */
+    KEY_RANDOM, /* It has at least 128 random bits. */
+};
 /* Add a slot. -ENOBUFS: there are KEY_SLOTS_MAX; -EEXIST: a slot has this secret. */
-int key_slots_add(struct key_slots *s, const struct key_secret *secret, const struct crypt_key *key,
-                  uint64_t now_s);
+int key_slots_add(struct key_slots *s, const struct key_secret *secret, enum key_origin origin,
+                  const struct crypt_key *key, uint64_t now_s);
 /* Remove a slot. -ENOENT; -EBUSY: it is the last one. */
 int key_slots_remove(struct key_slots *s, uint64_t number);
 

@@ -59,7 +59,8 @@ struct collect {
     uint64_t pass_number;   /* of the last pass that has begun */
     uint64_t logged_slot;   /* see collect_set_logged() */
     bool has_need[COLLECT_NEEDS];
-    bool awaits_log; /* the pass pauses until `logged_slot` rises, or space is needed */
+    bool awaits_log;  /* the pass pauses until `logged_slot` rises, or space is needed */
+    bool is_auditing; /* only the job changes it */
 
     /* Only the job uses the fields from here on. */
     struct vs_id after; /* last id that the pass has handled */
@@ -67,8 +68,7 @@ struct collect {
     struct vs_id page[COLLECT_PAGE];
     int page_count;
     uint64_t page_slot; /* they were released at or before this slot */
-    bool is_auditing;
-    unsigned auditing; /* entry of the store set that is being audited */
+    unsigned auditing;  /* entry of the store set that is being audited */
     struct collect_audit audit;
     int64_t audit_work_ns;
 };
@@ -257,8 +257,8 @@ static void collect_audit_end(struct collect *c, int r)
     if (c->audit.is_above_limit)
         collect_audit_brake(c);
     collect_audit_close(&c->audit);
-    c->is_auditing = false;
     VS_LOCK_SCOPE(&c->lock);
+    c->is_auditing = false;
     node_set_remove(&c->forced, c->auditing);
     if (well)
         node_set_remove(&c->unaudited, c->auditing);
@@ -279,8 +279,8 @@ static void collect_audit_next(struct collect *c)
         node_set_remove(&c->audits, i);
         forced = node_set_has(&c->forced, i) && log_allows(c, FIRST_SLOT);
         keeps_metadata = forced && !has_snapshot(c);
-        pthread_mutex_unlock(&c->lock);
         c->is_auditing = true;
+        pthread_mutex_unlock(&c->lock);
         c->auditing = i;
         c->audit = (struct collect_audit){ .is_removing = false }; /* in case it never begins */
         r = collect_is_braked(&c->env);
@@ -303,13 +303,18 @@ static bool collect_has_pass(const struct collect *c)
     return !c->awaits_log && (c->is_woken || c->pass != PASS_NONE);
 }
 
+/* The caller holds c->lock. */
+static bool may_begin_audit(const struct collect *c)
+{
+    const bool awaits_snapshot = !node_set_is_empty(&c->forced) && !log_allows(c, FIRST_SLOT);
+
+    return !node_set_is_empty(&c->audits) && !awaits_snapshot;
+}
+
 /* Say whether the job has work. The caller holds c->lock. */
 static bool collect_has_work(const struct collect *c)
 {
-    const bool awaits_snapshot = !node_set_is_empty(&c->forced) && !log_allows(c, FIRST_SLOT);
-    const bool may_begin_audit = !node_set_is_empty(&c->audits) && !awaits_snapshot;
-
-    return !c->is_stopping && (collect_has_pass(c) || c->is_auditing || may_begin_audit);
+    return !c->is_stopping && (collect_has_pass(c) || c->is_auditing || may_begin_audit(c));
 }
 
 /* After its first slice, an audit works only a quarter of the time. */
@@ -448,6 +453,13 @@ bool collect_has_allowed_removals(struct collect *c)
     VS_LOCK_SCOPE(&c->lock);
 
     return !node_set_is_empty(&c->forced) || !node_set_is_empty(&c->postponed);
+}
+
+bool collect_is_auditing(struct collect *c)
+{
+    VS_LOCK_SCOPE(&c->lock);
+
+    return c->is_auditing || may_begin_audit(c);
 }
 
 int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed)

@@ -60,6 +60,8 @@ void collect_audit(struct collect *c, unsigned i);
 int collect_allow_removals(struct collect *c);
 /* Return whether those audits have not all ended yet. Threads: any. */
 bool collect_has_allowed_removals(struct collect *c);
+/* Return whether an audit is running, or can begin. Threads: any. */
+bool collect_is_auditing(struct collect *c);
 /* Count the fragments on entry `i`, and those that collect_allow_removals() would remove. This
  * blocks. */
 int collect_count_doomed(struct collect *c, unsigned i, uint64_t *ret_seen, uint64_t *ret_doomed);

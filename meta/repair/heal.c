@@ -278,7 +278,7 @@ static void walk_note(struct heal *h, int64_t began_ns)
 /* Say whether the audit of registers (0) or of files (1) may check a page now. */
 static bool audit_may_step(const struct heal *h, unsigned which, int64_t now_ns)
 {
-    return heal_is_in_slice(h) || now_ns >= h->audit_at_ns[which];
+    return now_ns >= h->first_audit_ns && (heal_is_in_slice(h) || now_ns >= h->audit_at_ns[which]);
 }
 
 /* Each function from here on returns the pause before the next step, or -1 if it has no work. */
@@ -444,6 +444,8 @@ int heal_start(struct heal **ret, const struct heal_config *config)
     }
     h->config = *config;
     config_complete(&h->config);
+    if (config->audit_delay_ns > 0)
+        h->first_audit_ns = vs_now_ns(h->config.clock) + config->audit_delay_ns;
     place_cache_init(&h->places);
     buf_pool_init(&h->mem, 0);
     h->fetch.stores = config->stores;

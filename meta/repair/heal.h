@@ -51,7 +51,8 @@ struct heal_config {
     /* how long a store may be down before its fragments are made again elsewhere; 0 means
      * HEAL_AFTER_NS_DEFAULT */
     int64_t repair_after_ns;
-    int64_t look_ns; /* time between two checks of the stores; 0 means HEAL_LOOK_NS */
+    int64_t audit_delay_ns; /* from the start to the first page of an audit */
+    int64_t look_ns;        /* time between two checks of the stores; 0 means HEAL_LOOK_NS */
     /* how many bytes two stores must differ by before fragments move to emptier ones; 0 means
      * BALANCE_BYTES_MIN */
     uint64_t balance_bytes;

@@ -52,6 +52,7 @@ struct heal {
     int64_t walk_ns; /* time spent on walks since the last pass or audit began */
     uint64_t layout; /* heal_stores_layout() at the start of the last pass; 0: unknown */
     uint64_t audit_day;
+    int64_t first_audit_ns;
     int64_t audit_at_ns[2]; /* end of the pause of the audit of registers, and of files */
     struct heal_state stored;
     int64_t store_at_ns; /* The position is not stored again before this time. */

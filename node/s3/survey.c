@@ -122,6 +122,8 @@ static struct survey_op *survey_new(struct s3_store *s)
     VS_LOCK_SCOPE(&s->lock);
 
     pause_ns = s->config.look_ms * VS_NS_PER_MS * (int64_t)(s->known.objects / S3_LIST_MAX + 1);
+    if (now_ns < s->first_survey_ns && !s->is_survey_urgent)
+        return NULL;
     if (s->state != STORE_UP || s->is_surveying || s->stopping ||
         (s3_survey_is_done_locked(s) && !s->is_survey_urgent &&
          (!s->is_survey_wanted || now_ns - s->survey_ended_ns < pause_ns)))
@@ -208,6 +210,7 @@ void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret)
     bool is_sure = s3_survey_is_done_locked(s) && s->survey_began_ns > s->unsure_ns;
 
     ret->is_unlisted = !s3_survey_is_done_locked(s);
+    ret->is_listing = ret->is_unlisted && s->is_surveying;
     /* 0 only if that is sure: an empty store may be removed. */
     ret->fragments = s->known.objects > 0 || is_sure ? s->known.objects : 1;
     ret->payload_bytes = s->known.bytes;

@@ -52,6 +52,7 @@ struct store_health {
     /* It is a bucket that has not been listed since its start: the numbers below are too low, and
      * it cannot list `from_memory`. */
     bool is_unlisted;
+    bool is_listing; /* That listing is under way. Only a store of this process reports it. */
     /* It is a bucket that is down only because it has not answered for a short time. It takes puts,
      * and sends them until it is back or their time is over. */
     bool may_return;

@@ -14,7 +14,8 @@ that it names. What this server does not know, it refuses: so a request that a r
     GET /-/reads     the file and the range of each GET of a fragment since the last such request, one per line
 
 Faults: slow_down (503), error (500), lose (a PUT is done and gets no answer), hang (never answers),
-hang_list (never answers a listing of 1000 keys, as in a survey), delay_ms, no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
+hang_list (never answers a listing of 1000 keys, as in a survey), list_delay_ms (of such listings), delay_ms,
+no_conditions (501 for If-None-Match), no_bucket, revoked (403 InvalidAccessKeyId), token (keys need
 this session token), forbid_put (403 AccessDenied),
 full (403 QuotaExceeded), full_for (the same for keys that match this regular expression),
 clock_s (its clock is ahead by so much), rot (a bit of each answered payload is wrong),
@@ -220,8 +221,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         is_list, is_delete = "list-type=" in raw, "delete=" in raw
         server.count("LIST" if is_list else "DELETE" if is_delete else self.command, 1)
         server.count("received", len(body))
-        if server.fault("hang") or (is_list and "max-keys=1000" in raw and server.fault("hang_list")):
+        is_survey = is_list and "max-keys=1000" in raw
+        if server.fault("hang") or (is_survey and server.fault("hang_list")):
             server.ended.wait()
+        time.sleep(server.fault("list_delay_ms", keep=True) / 1000 if is_survey else 0)
         time.sleep(server.fault("delay_ms", keep=True) / 1000)
         try:
             if server.fault("slow_down"):

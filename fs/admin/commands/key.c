@@ -95,7 +95,7 @@ static int add(const struct cli_args *a, struct key_slots *s)
     if (r >= 0)
         r = key_source_read(&fresh, true, why);
     if (r == 0) {
-        r = key_slots_add(s, &fresh.secret, key,
+        r = key_slots_add(s, &fresh.secret, KEY_CHOSEN, key,
                           (uint64_t)(vs_real_ns(&vs_clock_system) / VS_NS_PER_S));
         vs_why_printf(why, "%s",
                       r == -EEXIST    ? "the new key already opens the library; nothing was changed"

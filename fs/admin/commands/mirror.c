@@ -208,10 +208,20 @@ static int open_pass(struct command *c)
            mirror_open_destination(m, MIRROR_ENCRYPTED_MOUNT);
 }
 
-/* A pass frees space only at its end, so on a full disk another follows as long as that helps. */
+/* --verify has read every copy already. */
+static bool must_seek_losses(const struct command *c)
+{
+    const struct mirror *m = &c->mirror;
+
+    return c->library != NULL && !m->is_dry_run && !m->seeks_losses &&
+           mirror_encrypted_has_lost_chunks(c->library, &is_stopped) && !m->verifies;
+}
+
+/* A pass frees space only at its end, so on a full disk another follows as long as that helps.
+ * Another one also replaces the copies of which an encrypted library has lost chunks. */
 static int update(struct command *c, const struct cli_args *a)
 {
-    const struct mirror options = c->mirror;
+    struct mirror options = c->mirror;
     struct mirror *m = &c->mirror;
     bool has_run;
     int code;
@@ -224,7 +234,9 @@ static int update(struct command *c, const struct cli_args *a)
         if (has_run && pass == 1 && mirror_is_in_bucket(c->destination))
             announce_first_upload(m);
         code = has_run ? mirror_run(m) : 1;
-        if (m->no_space == 0 || m->removed + m->expired == freed_before || pass == PASSES_MAX)
+        if (has_run && m->no_space == 0 && must_seek_losses(c))
+            options.seeks_losses = true;
+        else if (m->no_space == 0 || m->removed + m->expired == freed_before || pass >= PASSES_MAX)
             break;
         reset_for_next_pass(c, &options);
     }

@@ -215,6 +215,14 @@ int copy_library_check_redundancy(int fd, bool must_survive_disk, char why[VS_WH
     return vs_explain(-EROFS, why, "the copy is not safe (%s); see vstackfs status", text);
 }
 
+int copy_library_damage(const char *path, struct vs_json **ret)
+{
+    VS_AUTO_FREE char *text = NULL;
+    const int r = cli_get_attr(path, "damage", &text);
+
+    return r < 0 ? r : vs_json_parse(text, strlen(text), ret);
+}
+
 int copy_library_check_writers(int fd, char why[VS_WHY_BYTES])
 {
     char text[SAFE_TEXT_BYTES];

@@ -35,6 +35,8 @@ const char *copy_library_node_in_memory(const struct copy_library *l);
 /* Check that the file has its full redundancy, as `vstackfs safe` does. With `must_survive_disk`,
  * it must also not depend on a disk that nodes share. -EROFS: it fails the check. */
 int copy_library_check_redundancy(int fd, bool must_survive_disk, char why[VS_WHY_BYTES]);
+/* Ask which parts of the file cannot be read (fs/mount/report/damage.h). The caller frees *ret. */
+int copy_library_damage(const char *path, struct vs_json **ret);
 /* Check that no other mount has the file open for writing, and refresh what fstat() returns.
  * -EBUSY: one has. -EROFS: it is unknown. -ENODATA: the file is in no library. */
 int copy_library_check_writers(int fd, char why[VS_WHY_BYTES]);

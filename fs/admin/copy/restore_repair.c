@@ -54,11 +54,8 @@ static int compare_sizes(const void *a, const void *b)
 static int is_unreadable(const char *path)
 {
     CLI_AUTO_JSON struct vs_json *damage = NULL;
-    VS_AUTO_FREE char *text = NULL;
-    int r = cli_get_attr(path, "damage", &text);
+    const int r = copy_library_damage(path, &damage);
 
-    if (r == 0)
-        r = vs_json_parse(text, strlen(text), &damage);
     if (r < 0)
         return r == -ENOENT ? 0 : r;
     return cli_state_is(damage, "lost") || cli_state_is(damage, "away");

@@ -68,6 +68,7 @@ static inline bool mirror_name_counts_as_damaged(const struct mirror_name *n)
 struct mirror {
     /* Set by the caller, as is `source.is_stopped`. */
     bool verifies, is_new, adopts, is_dry_run;
+    bool seeks_losses;       /* The second library lacks chunks, so it is asked about each copy. */
     bool is_confirmed;       /* Ask no questions. */
     bool may_decrypt;        /* The copies of an encrypted library may be plain. */
     bool is_keep_in_minutes; /* The user may have meant months. */

@@ -128,6 +128,19 @@ static int mark_damaged(struct mirror_fetch *f, int fd, struct mirror_name *n)
     return 0;
 }
 
+static bool has_lost_chunks(struct mirror_fetch *f, int fd)
+{
+    char path[sizeof("/proc/self/fd/2147483647")];
+    CLI_AUTO_JSON struct vs_json *damage = NULL;
+
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    if (!f->m->seeks_losses || copy_library_damage(path, &damage) < 0 ||
+        !cli_state_is(damage, "lost"))
+        return false;
+    vs_why_printf(f->why, "the backup has lost a part of its copy");
+    return true;
+}
+
 /* Whether a copy that looks right must still be compared with its source. In its turn it is read,
  * and its checksum spares the library's disks. */
 static bool is_in_doubt(struct mirror_fetch *f, int fd)
@@ -182,6 +195,8 @@ static int try_copy(struct mirror_fetch *f, int dir, const char *name, struct mi
     if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0 ||
         (S_ISLNK(st.st_mode) && !copy_is_same_link(f->source, fd)))
         return 0;
+    if (S_ISREG(st.st_mode) && is_same_origin && is_own && has_lost_chunks(f, fd))
+        return mark_damaged(f, fd, n);
     if (S_ISREG(st.st_mode) && (!is_same_origin || !looks_equal || is_in_doubt(f, fd))) {
         r = read_content(f, f->source, -1, &f->digests, true);
         r = unless_changed(f, r < 0 ? r : read_back(f, fd));
@@ -248,7 +263,8 @@ static bool is_known_to_be_current(const struct mirror_fetch *f, const struct mi
 {
     if (n->claim != MIRROR_CLAIM_OWN || !is_available(f->m, n))
         return false;
-    if (f->m->verifies || mirror_share_has(f->m->share, snapshot_ino(f->entry->identity[1])))
+    if (f->m->verifies || f->m->seeks_losses ||
+        mirror_share_has(f->m->share, snapshot_ino(f->entry->identity[1])))
         return false;
     return mirror_has_same_attributes(f->entry, n) &&
            strcmp(n->identity, f->entry->described->texts) == 0;

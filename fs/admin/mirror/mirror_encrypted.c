@@ -17,8 +17,11 @@
 #include <sys/wait.h>
 
 #define POLL_US       5000
+#define AUDIT_POLL_US 200000
+#define AUDIT_QUIET   25 /* polls before the wait is announced */
 #define LOG_BYTES_MAX (1u << 20)
 #define WORDS_MAX     20
+#define OPTIONS_BYTES 64
 #define TRASH_DAYS    "days=30"
 #define LOSS_PREFIX   "LOST: "
 
@@ -190,20 +193,15 @@ static bool await_mount(struct mirror_encrypted *e, const atomic_bool *is_stoppe
 static int start_mount(struct mirror_encrypted *e, bool is_new)
 {
     const bool only_reads = e->args->restore || e->args->dry_run;
-    const char *const words[] = { "mount",
-                                  "-f",
-                                  is_new ? "--encrypt" : "--existing",
-                                  "-o",
-                                  only_reads ? "ro,self-contained" : "rw,self-contained",
-                                  "--key-file",
-                                  e->key_file,
-                                  "--data",
-                                  e->data,
-                                  "--disk",
-                                  e->place,
-                                  MIRROR_ENCRYPTED_MOUNT,
+    char options[OPTIONS_BYTES];
+    const char *const words[] = { "mount",     "-f",     is_new ? "--encrypt" : "--existing",
+                                  "-o",        options,  "--key-file",
+                                  e->key_file, "--data", e->data,
+                                  "--disk",    e->place, MIRROR_ENCRYPTED_MOUNT,
                                   NULL };
 
+    snprintf(options, sizeof(options), "%s,backup%s", only_reads ? "ro" : "rw",
+             e->has_made_key ? ",random-key" : "");
     clear_log(e);
     return start_command(e, words, &e->mount);
 }
@@ -340,6 +338,11 @@ static const struct vs_json *only_node(const struct vs_json *status)
     return vs_json_first(vs_json_get(status, "nodes"));
 }
 
+static bool is_failing(const struct vs_json *node)
+{
+    return !cli_state_is(node, "up") || vs_json_get(node, "why") != NULL;
+}
+
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e)
 {
     CLI_AUTO_JSON struct vs_json *status = NULL;
@@ -357,7 +360,25 @@ bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e)
     if (!mirror_is_in_bucket(e->name))
         return false;
     status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
-    return !cli_state_is(only_node(status), "up") || vs_json_get(only_node(status), "why") != NULL;
+    return is_failing(only_node(status));
+}
+
+bool mirror_encrypted_has_lost_chunks(const struct mirror_encrypted *e,
+                                      const atomic_bool *is_stopped)
+{
+    for (unsigned polls = 0; !*is_stopped; polls++) {
+        CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+
+        if (is_failing(only_node(status)))
+            return false;
+        if (vs_json_get(status, "is_auditing") == NULL)
+            return cli_number(status, "chunks_lost") > 0;
+        if (polls == AUDIT_QUIET)
+            (void)cli_fail(
+                "%s: checking that it has all chunks; Ctrl-C leaves that to the next run", e->name);
+        usleep(AUDIT_POLL_US);
+    }
+    return false;
 }
 
 /* Metadata that was rebuilt may lack files, whose fragments then look like orphans. Three things

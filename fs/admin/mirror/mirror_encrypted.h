@@ -27,6 +27,7 @@ struct mirror_encrypted {
     char key_file[MIRROR_ENCRYPTED_PATH_BYTES];
     bool is_known;      /* This machine has mounted it before. */
     bool has_typed_key; /* which nothing has checked yet */
+    bool has_made_key;  /* This run has generated it. */
     bool is_in_use;     /* by another run */
     bool is_starting;   /* Its mount may not be there yet. */
     int lock;
@@ -48,6 +49,10 @@ int mirror_encrypted_await(struct mirror_encrypted *e, const atomic_bool *is_sto
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
 /* Whether its bucket is down, or refuses requests. */
 bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e);
+/* Wait for the audit of its node, if one is running, and say whether chunks are missing there. Only
+ * a mount that lasts until the end of an audit spares the next ones theirs. */
+bool mirror_encrypted_has_lost_chunks(const struct mirror_encrypted *e,
+                                      const atomic_bool *is_stopped);
 /* Release the deletion hold that a restore or a rebuild has begun, if that is safe. Call it only
  * after a complete run. Returns whether it was released. */
 bool mirror_encrypted_end_hold(const struct mirror_encrypted *e);

@@ -83,7 +83,7 @@ static bool is_typed_back(const char *key)
 }
 
 /* An earlier attempt may have created the library with its key, so that one stays. */
-static int make_key(const struct mirror_encrypted *e)
+static int make_key(struct mirror_encrypted *e)
 {
     VS_AUTO_FREE char *earlier = NULL;
     char key[KEY_TEXT_BYTES];
@@ -98,6 +98,7 @@ static int make_key(const struct mirror_encrypted *e)
         explicit_bzero(earlier, len);
     } else {
         generate_key(key);
+        e->has_made_key = true;
     }
     print_sheet(e, key);
     code = is_typed_back(key) ? save_key(e, key) : cli_fail("nothing was copied");

@@ -16,10 +16,11 @@ struct vsfs_options {
     const char *cluster_file;
     bool foreground;
     bool allow_other;
-    bool existing;       /* option --existing: never create a library */
-    bool read_only;      /* option -o ro */
-    bool encrypt;        /* option --encrypt: a new store gets a key */
-    bool self_contained; /* option -o self-contained */
+    bool existing;   /* option --existing: never create a library */
+    bool read_only;  /* option -o ro */
+    bool encrypt;    /* option --encrypt: a new store gets a key */
+    bool is_backup;  /* option -o backup */
+    bool random_key; /* option -o random-key */
     /* where the secret of an encrypted store comes from; NULL: the terminal is not asked */
     struct key_source *key_source;
     uint8_t read_policy; /* option -o read-policy, as enum fetch_policy */

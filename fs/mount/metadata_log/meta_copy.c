@@ -451,8 +451,7 @@ int meta_copy_start(struct meta_copy **ret, struct vsfs *fs)
  */
 static bool copy_lacks_segment(struct meta_copy *m)
 {
-    return m->fs->opt.self_contained &&
-           meta_copy_check_segments(m->fs, NS_INO_COPY) == -VS_ECORRUPT;
+    return m->fs->opt.is_backup && meta_copy_check_segments(m->fs, NS_INO_COPY) == -VS_ECORRUPT;
 }
 
 /* Write a last snapshot if the log is not enough. Returns whether the nodes have every change. */

@@ -217,9 +217,13 @@ static const struct conf_option options[] = {
     { "-o commit=SECONDS", conf_number, AT(fs.commit_s),
       "Commit an open file this long after a change, which limits what a crash loses. Default: 20.",
       .max = 86400 },
-    { "-o self-contained", conf_switch, AT(fs.self_contained),
-      "Fail a commit or a verification of a file that the nodes could not restore without DATA. "
-      "Encrypted mirrors use it." },
+    { "-o backup", conf_switch, AT(fs.is_backup),
+      "For the library of an encrypted mirror. A commit or a verification fails if the nodes could "
+      "not restore the file without DATA. Videos are not described, and checks that are not due "
+      "wait for a minute." },
+    { "-o random-key", conf_switch, AT(fs.random_key),
+      "With --encrypt: the key has at least 128 random bits, so scrypt need not slow down guessing. "
+      "Encrypted mirrors use it for the keys that they generate." },
     { "-o lease=SECONDS", conf_number, AT(fs.lease_s),
       "How long a silent mount protects its open files from garbage collection. It must be the "
       "same for all mounts of a cluster. Default: 30.",

@@ -256,10 +256,21 @@ static void status_numbers(struct vs_json *j, struct vsfs *fs, uint64_t fragment
         vs_json_set_u64(j, "metadata_copy_lag_ms", (uint64_t)meta_copy_lag_ms(fs->copy));
 }
 
+static bool has_audit(struct vsfs *fs)
+{
+    struct store_health h = { .is_listing = false };
+
+    for (unsigned i = 0; i < fs->stores.count && !h.is_listing; i++)
+        store_set_health(&fs->stores, i, &h);
+    return h.is_listing || (fs->collect != NULL && collect_is_auditing(fs->collect));
+}
+
 /* Only evidence_collect() may wait; all else must come from memory. */
 static struct vs_json *status_make(struct vsfs *fs, const struct report_reader *reader,
                                    bool is_recent_enough, struct verdict *verdict)
 {
+    /* This comes first, so that a report without it has what the audits have found. */
+    const bool is_auditing = has_audit(fs);
     struct verdict_facts f = { .count = VERDICT_COUNT_PENDING };
     struct vs_json *j, *nodes;
     uint64_t fragment_bytes = 0;
@@ -275,6 +286,8 @@ static struct vs_json *status_make(struct vsfs *fs, const struct report_reader *
     vs_json_free(e.machines);
     verdict_tolerance_to_json(&f, j);
     vs_json_set_bool(j, "metadata_full", is_metadata_full(&f));
+    if (is_auditing)
+        vs_json_set_bool(j, "is_auditing", true);
     vs_json_set_text(j, "mountpoint", fs->opt.mountpoint);
     vs_json_set_text(j, "data", fs->opt.data_dir);
     vs_json_set_text(j, "version", vs_version());

@@ -145,7 +145,7 @@ int verify_file(struct vsfs *fs, uint64_t ino, uint64_t from, struct verify_resu
     r = safe_reader_new(fs, &w.reader);
     if (r == 0)
         r = chunks_verify(&w, from, ret);
-    if (r == 0 && from == 0 && fs->opt.self_contained)
+    if (r == 0 && from == 0 && fs->opt.is_backup)
         r = segments_verify(fs, ino, ret);
     if (r == 0 && ret->unreadable > 0 && !file_info_is_current(fs, &w.info))
         *ret = (struct verify_result){ 0 };

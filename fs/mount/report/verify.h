@@ -3,7 +3,7 @@
  * Happy path: each store reads its fragments of the file; only the results are sent. A reader
  * without caches then reads the first byte of each chunk, or all of it if it is encrypted. What a
  * store finds damaged counts as missing from then on (meta/inventory/frag_lists.h), and is rebuilt
- * from the other fragments. With -o self-contained, a manifest segment that has no intact copy on
+ * from the other fragments. With -o backup, a manifest segment that has no intact copy on
  * the stores counts as a damaged fragment, too. Failure: a store that does not respond is skipped.
  *
  * Threads: those of fs->ops, because verify_file() blocks. */

@@ -37,7 +37,7 @@ static bool mark_is_timely(const struct clean_mark *m, int64_t now_s)
     return m->audited_s <= now_s && now_s - m->audited_s < MARK_MAX_AGE_S;
 }
 
-void clean_mark_take(const struct vsfs *fs, struct clean_mark *ret)
+int clean_mark_read(const struct vsfs *fs, struct clean_mark *ret)
 {
     struct clean_mark m = { .count = 0 };
     VS_AUTO_FREE char *text = NULL;
@@ -48,11 +48,16 @@ void clean_mark_take(const struct vsfs *fs, struct clean_mark *ret)
     *ret = m;
     data_path_pinned(fs, CLEAN_MARK_NAME, path);
     r = text_file_load(path, CLEAN_MARK_TEXT_BYTES - 1, &text, &len);
-    /* The mark is removed before anything changes, so that the start after a crash finds none. */
-    if (r == -ENOENT || data_path_remove(fs, CLEAN_MARK_NAME) < 0 || r < 0)
-        return;
-    if (clean_mark_parse(text, &m) == 0 && mark_is_timely(&m, vsfs_now(fs).s))
+    if (r == 0 && clean_mark_parse(text, &m) == 0 && mark_is_timely(&m, vsfs_now(fs).s))
         *ret = m;
+    return r;
+}
+
+void clean_mark_take(const struct vsfs *fs, struct clean_mark *ret)
+{
+    /* The mark is removed before anything changes, so that the start after a crash finds none. */
+    if (clean_mark_read(fs, ret) != -ENOENT && data_path_remove(fs, CLEAN_MARK_NAME) < 0)
+        *ret = (struct clean_mark){ .count = 0 };
 }
 
 bool clean_mark_has(const struct clean_mark *m, uint32_t node)

@@ -24,7 +24,9 @@ struct clean_mark {
     unsigned count;
 };
 
-/* Read the mark and remove it. *ret is empty if there is no valid mark. */
+/* Read the mark. *ret is empty if there is no valid one. Returns the error of reading its file. */
+int clean_mark_read(const struct vsfs *fs, struct clean_mark *ret);
+/* The same, and remove it. */
 void clean_mark_take(const struct vsfs *fs, struct clean_mark *ret);
 /* Say whether the mark names this node, so that its store needs no check. */
 bool clean_mark_has(const struct clean_mark *m, uint32_t node);

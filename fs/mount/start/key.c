@@ -43,12 +43,13 @@ static int check_new(struct vsfs *fs, char *why)
 /* Make a key with one slot. -EEXIST: another mount has just done so. */
 static int key_make(struct vsfs *fs, const struct key_source *source, char *why)
 {
+    const enum key_origin origin = fs->opt.random_key ? KEY_RANDOM : KEY_CHOSEN;
     struct key_slots slots = { .count = 0 };
     struct vs_buf text = { 0 };
     int r;
 
     fs->key = crypt_key_new(NULL);
-    r = fs->key != NULL ? key_slots_add(&slots, &source->secret, fs->key,
+    r = fs->key != NULL ? key_slots_add(&slots, &source->secret, origin, fs->key,
                                         (uint64_t)(vs_real_ns(fs->clock) / VS_NS_PER_S))
                         : -ENOMEM;
     if (r == 0)

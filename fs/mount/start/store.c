@@ -4,7 +4,9 @@
 #include "common/base/err.h"
 #include "common/base/log.h"
 #include "common/base/rand.h"
+#include "fs/mount/start/clean_mark.h"
 #include "fs/mount/start/known_mounts.h"
+#include "meta/client/sums_read.h"
 #include "node/directory/hidden_node.h"
 #include "node/directory/node_dir.h"
 #include "node/directory/node_file.h"
@@ -16,6 +18,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+
+#define SMALL_BUCKET_FRAGMENTS 500 /* A file adds the list of its chunks. */
 
 void data_store_path(const struct vsfs *fs, const struct ns_node *node, char path[DATA_PATH_BYTES])
 {
@@ -132,12 +136,25 @@ int data_store_record(struct vsfs *fs, const struct ns_node *node)
     return vsfs_change(fs, &e, NULL);
 }
 
+/* A bucket with few objects is listed in one request, so there is nothing to save. */
+static bool may_list_late(const struct vsfs *fs, const struct ns_node *node)
+{
+    VS_AUTO_FREE struct chunk_sums *sums = NULL;
+    struct clean_mark mark;
+
+    return fs->opt.is_backup && clean_mark_read(fs, &mark) == 0 &&
+           clean_mark_has(&mark, node->node) && node->node <= NODES_MAX &&
+           meta_sums_read(fs->meta, 0, &sums) == 0 &&
+           sums->node[node->node].named.count > SMALL_BUCKET_FRAGMENTS;
+}
+
 static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const char *path,
                        struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
     const struct s3_store_config config = { .place = path,
                                             .cluster = fs->cluster,
-                                            .store = node->uuid };
+                                            .store = node->uuid,
+                                            .lists_late = may_list_late(fs, node) };
     char said[VS_WHY_BYTES];
     int r = s3_store_open(ret, &config, said);
 

@@ -51,6 +51,9 @@
 
 #define VSFS_AUDIT_REFRESH_NS (500 * VS_NS_PER_MS) /* longest wait for the digests of the nodes */
 
+/* Most runs of a mirror end earlier, and would repeat the first pages of the repair's audit. */
+#define VSFS_BACKUP_AUDIT_DELAY_NS (60 * VS_NS_PER_S)
+
 /* longest delay of a start by the search for moved fragments; repair continues it */
 #define VSFS_RELOCATE_NS (20 * VS_NS_PER_S)
 
@@ -96,7 +99,7 @@ static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
                                     .budget_bytes = vsfs_write_bytes(fs),
                                     .mount = fs->mount,
                                     .missed = &fs->missed,
-                                    .needs_segment_copy = fs->opt.self_contained,
+                                    .needs_segment_copy = fs->opt.is_backup,
                                     .key = fs->key,
                                     .awaits_space = trash_keeper_awaits_space,
                                     .awaits_space_arg = fs,
@@ -154,6 +157,8 @@ static int vsfs_start_heal(struct vsfs *fs)
                                         .compute = fs->exec,
                                         .clock = &vs_clock_system,
                                         .repair_after_ns = fs->opt.repair_after_s * VS_NS_PER_S,
+                                        .audit_delay_ns =
+                                            fs->opt.is_backup ? VSFS_BACKUP_AUDIT_DELAY_NS : 0,
                                         .leftover = audit_leftover,
                                         .change_node = change_node,
                                         .arg = fs };
@@ -212,7 +217,7 @@ static int vsfs_start_names(struct vsfs *fs)
         r = usage_start(&fs->usage, fs);
     if (r == 0)
         r = inbox_start(&fs->inbox, fs);
-    if (r == 0 && !fs->is_viewer)
+    if (r == 0 && !fs->is_viewer && !fs->opt.is_backup) /* It would read each upload back. */
         r = media_worker_start(&fs->media, fs);
     if (r == 0 && !fs->is_viewer)
         r = repacker_start(&fs->repacker, fs);

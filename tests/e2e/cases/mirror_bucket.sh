@@ -25,6 +25,15 @@ seq -f 'a private subtitle %g' 10000 >"$home/Family/long.srt"
 echo 'a private subtitle' >"$home/Family/short.srt"
 echo other >"$home/Movies/movie"
 
+# The scrypt parameter log_n of the library at $MNT.
+key_cost() {
+    local control
+    exec {control}<>"$MNT/.vstack/control"
+    echo '{"command":"keys"}' >&"$control"
+    jq '.keys | fromjson | .slots[].log_n' <&"$control"
+    exec {control}>&-
+}
+
 echo "== the first run starts when the key has been typed back"
 vs_refused 'a script gives --key-file' mirror "$home/Family" "$bucket" "${access[@]}"
 refute terminal see=sheet: $'key=a\n' see=sheet: $'key=b\n' see=sheet: $'key=c\n' 'see=nothing was copied' -- \
@@ -47,6 +56,13 @@ finds 'the first upload of 4.2 MiB takes about' <"$WORK/sheet"
 key=$(sed -n 's/^  key  *//p' "$WORK/sheet")
 equal "the mirror" "$(MNT=$home vs_status '.mirrors[] | "\(.destination) \(.folders)"')" "$bucket [\"Family\"]"
 has_nothing_plain "$PREFIX" private honeymoon Confidential Family
+
+echo "== a generated key is random, so scrypt need not slow down guessing"
+offsite=$CASE_DIR/offsite data=$(echo "$home".data/mirrors/*/data)
+mkdir "$offsite"
+MNT=$offsite DATA=$data vs_mount --key-file "${data%data}key"
+equal "log_n" "$(MNT=$offsite key_cost)" 10
+MNT=$offsite DATA=$data vs_umount
 
 echo "== later runs need no options"
 mv "$home/Family/Confidential" "$home/Family/Renamed"
@@ -117,9 +133,9 @@ mirror 0 '[.copied, .removed]' '[0,0]' --adopt "$home" "$bucket-2" "${access[@]}
 
 echo "== that complete run has ended the deletion hold; the library can be mounted by hand"
 equal "warnings" "$(cat "$WORK/warnings")" ''
-offsite=$CASE_DIR/offsite data=$(echo "$home".data/mirrors/*/data)
-mkdir "$offsite"
+data=$(echo "$home".data/mirrors/*/data)
 MNT=$offsite DATA=$data vs_mount --key-file "$WORK/other.key"
+equal "log_n of a passphrase" "$(MNT=$offsite key_cost)" 17
 equal "days of its trash, and its hold" "$(MNT=$offsite vs_status '[.trash.days, .brake] | tojson')" '[30,null]'
 equal "orphaned fragments" "$(vs gc --json --mount "$offsite" | jq '.nodes[0].would_go')" 0
 MNT=$offsite DATA=$data vs_umount

@@ -27,10 +27,10 @@ static void any_secret_opens_until_its_slot_is_removed(void **state)
 
     (void)state;
     assert_memory_equal(key, copy, sizeof(*key));
-    assert_int_equal(key_slots_add(&s, &first, key, 1), 0);
+    assert_int_equal(key_slots_add(&s, &first, KEY_CHOSEN, key, 1), 0);
     assert_int_equal(key_slots_open(&s, &second, &got), -EACCES);
-    assert_int_equal(key_slots_add(&s, &first, key, 1), -EEXIST);
-    assert_int_equal(key_slots_add(&s, &second, key, 2), 0);
+    assert_int_equal(key_slots_add(&s, &first, KEY_CHOSEN, key, 1), -EEXIST);
+    assert_int_equal(key_slots_add(&s, &second, KEY_CHOSEN, key, 2), 0);
     assert_int_equal(key_slots_open(&s, &second, &got), 1);
     assert_memory_equal(&got, key, sizeof(got));
     assert_int_equal(key_slots_remove(&s, 3), -ENOENT);
@@ -51,7 +51,7 @@ static void the_text_brings_the_slots_back_and_no_secret(void **state)
     struct vs_buf text = { 0 };
 
     (void)state;
-    assert_int_equal(key_slots_add(&s, &secret, key, 1234), 0);
+    assert_int_equal(key_slots_add(&s, &secret, KEY_CHOSEN, key, 1234), 0);
     assert_int_equal(key_slots_print(&s, &text), 0);
     assert_true(text.len < KEY_SLOTS_TEXT_MAX / KEY_SLOTS_MAX);
     assert_null(memmem(text.data, text.len, secret.text, 16));
