@@ -200,12 +200,8 @@ static int open_pass(struct command *c)
 {
     struct mirror *m = &c->mirror;
 
-    if (mirror_open_source(m) != 0)
-        return 1;
-    if (c->library == NULL)
-        return mirror_open_destination(m, c->destination);
-    return mirror_encrypted_await(c->library, &is_stopped) ||
-           mirror_open_destination(m, MIRROR_ENCRYPTED_MOUNT);
+    return mirror_open_source(m) ||
+           mirror_open_destination(m, c->library != NULL ? MIRROR_ENCRYPTED_MOUNT : c->destination);
 }
 
 /* --verify has read every copy already. */
@@ -255,14 +251,11 @@ static int update_encrypted(struct command *c, const struct cli_args *a)
 
     c->mirror.encrypted = c->library = &library;
     c->mirror.is_called_off = library.is_in_use;
-    if (code == 0 && a->prepare)
-        code = mirror_encrypted_await(&library, NULL);
     if (code != 0) {
         record_outcome(c, false, code);
     } else if (!a->prepare) {
         code = update(c, a);
-        if (!library.is_starting)
-            mirror_encrypted_report(&library);
+        mirror_encrypted_report(&library);
     }
     mirror_encrypted_close(&library);
     c->mirror.encrypted = c->library = NULL;

@@ -110,7 +110,7 @@ struct mirror {
 };
 
 /* These three are called in turn, and return the exit code. Call mirror_close() also after a
- * failure. The first already scans the source if the `encrypted` library is still starting. */
+ * failure. */
 int mirror_open_source(struct mirror *m);
 int mirror_open_destination(struct mirror *m, const char *path);
 int mirror_run(struct mirror *m);

@@ -176,11 +176,9 @@ static int enter_namespace(const struct mirror_encrypted *e)
 }
 
 /* The mount has timeouts for the bucket, and exits if it cannot start. */
-static bool await_mount(struct mirror_encrypted *e, const atomic_bool *is_stopped)
+static bool await_mount(struct mirror_encrypted *e)
 {
     while (!mount_point_is_ours(MIRROR_ENCRYPTED_MOUNT)) {
-        if (is_stopped != NULL && *is_stopped)
-            return false;
         if (waitpid(e->mount, NULL, WNOHANG) != 0) {
             e->mount = 0;
             return false;
@@ -206,17 +204,15 @@ static int start_mount(struct mirror_encrypted *e, bool is_new)
     return start_command(e, words, &e->mount);
 }
 
-static int finish_mount(struct mirror_encrypted *e, bool is_new, const atomic_bool *is_stopped)
+static int finish_mount(struct mirror_encrypted *e, bool is_new)
 {
     const bool is_new_bucket = is_new && mirror_is_in_bucket(e->name);
     const char *const keep[] = { "trash", "config", TRASH_DAYS, "--mount", MIRROR_ENCRYPTED_MOUNT,
                                  NULL };
 
-    if (await_mount(e, is_stopped))
+    if (await_mount(e))
         return is_new_bucket && !run_command(e, keep) ? fail_with_log(e, "cannot set its trash")
                                                       : 0;
-    if (e->mount != 0)
-        return cli_fail("interrupted");
     if (!is_new)
         return fail_with_log(e, "cannot mount its library; nothing was changed");
     if (!is_new_bucket)
@@ -284,12 +280,6 @@ static int identify(struct mirror_encrypted *e, const char *destination, const c
     return 0;
 }
 
-/* `code` is that of the mount. */
-static int remember(const struct mirror_encrypted *e, int code)
-{
-    return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
-}
-
 int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path)
 {
@@ -316,21 +306,9 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
     code = recovers ? recover_metadata(e) : 0;
     if (code == 0)
         code = start_mount(e, is_new);
-    e->is_starting = code == 0 && !is_new && !recovers && !e->has_typed_key;
-    if (e->is_starting)
-        return 0;
-    return remember(e, code || finish_mount(e, is_new, NULL));
-}
-
-int mirror_encrypted_await(struct mirror_encrypted *e, const atomic_bool *is_stopped)
-{
-    int code;
-
-    if (!e->is_starting)
-        return 0;
-    code = finish_mount(e, false, is_stopped);
-    e->is_starting = code != 0;
-    return remember(e, code);
+    if (code == 0)
+        code = finish_mount(e, is_new);
+    return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
 }
 
 static const struct vs_json *only_node(const struct vs_json *status)
@@ -442,7 +420,7 @@ static bool unmount(void)
 void mirror_encrypted_close(struct mirror_encrypted *e)
 {
     if (e->mount != 0) {
-        if (e->is_starting || !unmount())
+        if (!unmount())
             (void)kill(e->mount, SIGTERM);
         (void)vs_child_wait(e->mount);
         e->mount = 0;

@@ -1,7 +1,7 @@
 /* mirror_encrypted: the encrypted library, in a bucket or on a disk, that a mirror creates, mounts
  * and unmounts.
  *
- * Happy path: mirror_encrypted_open() and _await() mount it in a mount namespace of this process,
+ * Happy path: mirror_encrypted_open() mounts it in a mount namespace of this process,
  * where the caller uses it like any second library. Its metadata and key are in DATA/mirrors/NAME
  * of the user's library (docs/FORMAT.md). Failure: the reason is on standard error. The mount exits
  * with this process. Threads: the main thread, while there are no others. */
@@ -29,7 +29,6 @@ struct mirror_encrypted {
     bool has_typed_key; /* which nothing has checked yet */
     bool has_made_key;  /* This run has generated it. */
     bool is_in_use;     /* by another run */
-    bool is_starting;   /* Its mount may not be there yet. */
     int lock;
     pid_t mount; /* 0: none */
 };
@@ -42,9 +41,6 @@ const char *mirror_bucket_name(const char *bucket, char ret[S3_PLACE_BYTES]);
  * gets a new library, if it is unused. Returns the exit code; close it also after a failure. */
 int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path);
-/* A library that needs no preparation is only started by mirror_encrypted_open(), so that the
- * caller can work while the key is derived. Wait for its mount. Returns the exit code. */
-int mirror_encrypted_await(struct mirror_encrypted *e, const atomic_bool *is_stopped);
 /* Whether its disk has failed or was pulled. A bucket may return, so it never counts. */
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
 /* Whether its bucket is down, or refuses requests. */

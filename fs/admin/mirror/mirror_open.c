@@ -348,15 +348,9 @@ static int scan_both(struct mirror *m)
 
     if (vs_thread_start(&thread, scan_target, &scan) < 0)
         return cli_fail("cannot start a thread");
-    code = m->source.first == NULL ? copy_scan(&m->source) : 0;
+    code = copy_scan(&m->source);
     pthread_join(thread, NULL);
     return code || scan.code;
-}
-
-static int choose_moment(struct mirror *m)
-{
-    mirror_check_hold(m);
-    return mirror_open_snapshot(m);
 }
 
 int mirror_open_source(struct mirror *m)
@@ -378,22 +372,17 @@ int mirror_open_source(struct mirror *m)
     m->named.path = strdup(m->source.sources->path);
     m->named.fd = fcntl(m->source.sources->fd, F_DUPFD_CLOEXEC, 0);
     r = m->named.path != NULL ? mirror_identity(m->named.fd, m->identity) : -ENOMEM;
-    if (r < 0)
-        return cli_fail("%s: cannot identify it: %s", source, strerror(-r));
-    if (m->encrypted == NULL || !m->encrypted->is_starting)
-        return 0;
-    return choose_moment(m) || copy_scan(&m->source);
+    return r < 0 ? cli_fail("%s: cannot identify it: %s", source, strerror(-r)) : 0;
 }
 
 int mirror_open_destination(struct mirror *m, const char *path)
 {
-    const bool is_source_scanned = m->source.first != NULL;
-
     if (copy_open_destination(&m->source, path) != 0)
         return 1;
     if (open_target(m, m->identity) != 0 || pair(m, m->identity) != 0)
         return 1;
-    if (!is_source_scanned && choose_moment(m) != 0)
+    mirror_check_hold(m);
+    if (mirror_open_snapshot(m) != 0)
         return 1;
     m->target.description = COPY_WITH_ORIGINS;
     return scan_both(m);
