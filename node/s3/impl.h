@@ -80,8 +80,7 @@ struct s3_store {
     bool is_versioned, expires_versions;
     /* when the last complete survey began and ended; 0: there was none */
     int64_t survey_began_ns, survey_ended_ns;
-    int64_t first_survey_ns; /* none begins earlier, unless it is urgent */
-    int64_t unsure_ns;       /* when a put or delete last ended with an unknown outcome */
+    int64_t unsure_ns; /* when a put or delete last ended with an unknown outcome */
 };
 
 static inline struct s3_store *s3_store_of(struct chunk_store *s)

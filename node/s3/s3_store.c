@@ -165,8 +165,6 @@ int s3_store_open(struct chunk_store **ret, const struct s3_store_config *config
     r = s3_connect(&s, config, why);
     if (r < 0)
         return r;
-    if (s->config.lists_late)
-        s->first_survey_ns = vs_now_ns(s->config.clock) + s->config.look_ms * VS_NS_PER_MS;
     s3_health_start(s);
     *ret = &s->base;
     return 0;

@@ -31,7 +31,7 @@ struct s3_store_config {
     /* Pause between looks at the identity while nothing else happens; default 60000. A store
      * that is used is listed again after one such pause, and one more for each 1,000 objects. */
     unsigned look_ms;
-    bool lists_late; /* The first listing also waits for one such pause. */
+    int64_t first_listing_ns; /* by `clock`; only a failed request causes an earlier one */
     /* Decides when these times are over; default vs_clock_system. A single exchange and the pauses
      * between exchanges always take real time. */
     const struct vs_clock *clock;

@@ -122,7 +122,7 @@ static struct survey_op *survey_new(struct s3_store *s)
     VS_LOCK_SCOPE(&s->lock);
 
     pause_ns = s->config.look_ms * VS_NS_PER_MS * (int64_t)(s->known.objects / S3_LIST_MAX + 1);
-    if (now_ns < s->first_survey_ns && !s->is_survey_urgent)
+    if (now_ns < s->config.first_listing_ns && !s->is_survey_urgent)
         return NULL;
     if (s->state != STORE_UP || s->is_surveying || s->stopping ||
         (s3_survey_is_done_locked(s) && !s->is_survey_urgent &&

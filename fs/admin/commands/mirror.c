@@ -210,7 +210,7 @@ static bool must_seek_losses(const struct command *c)
     const struct mirror *m = &c->mirror;
 
     return c->library != NULL && !m->is_dry_run && !m->seeks_losses &&
-           mirror_encrypted_has_lost_chunks(c->library, &is_stopped) && !m->verifies;
+           mirror_encrypted_may_lack_chunks(c->library, &is_stopped) && !m->verifies;
 }
 
 /* A pass frees space only at its end, so on a full disk another follows as long as that helps.

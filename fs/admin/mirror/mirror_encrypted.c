@@ -16,14 +16,15 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define POLL_US       5000
-#define AUDIT_POLL_US 200000
-#define AUDIT_QUIET   25 /* polls before the wait is announced */
-#define LOG_BYTES_MAX (1u << 20)
-#define WORDS_MAX     20
-#define OPTIONS_BYTES 64
-#define TRASH_DAYS    "days=30"
-#define LOSS_PREFIX   "LOST: "
+#define POLL_US         5000
+#define AUDIT_POLL_US   200000
+#define QUIET_POLLS     150 /* before the wait is announced */
+#define COUNT_POLLS_MAX 300 /* for the count of lost chunks, after the audit */
+#define LOG_BYTES_MAX   (1u << 20)
+#define WORDS_MAX       20
+#define OPTIONS_BYTES   64
+#define TRASH_DAYS      "days=30"
+#define LOSS_PREFIX     "LOST: "
 
 /* ---- what this machine knows of it ---- */
 
@@ -341,19 +342,23 @@ bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e)
     return is_failing(only_node(status));
 }
 
-bool mirror_encrypted_has_lost_chunks(const struct mirror_encrypted *e,
+bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
                                       const atomic_bool *is_stopped)
 {
+    unsigned uncounted = 0;
+
     for (unsigned polls = 0; !*is_stopped; polls++) {
         CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+        const bool is_auditing = vs_json_get(status, "is_auditing") != NULL;
 
         if (is_failing(only_node(status)))
             return false;
-        if (vs_json_get(status, "is_auditing") == NULL)
+        if (!is_auditing && vs_json_get(status, "chunks_lost") != NULL)
             return cli_number(status, "chunks_lost") > 0;
-        if (polls == AUDIT_QUIET)
-            (void)cli_fail(
-                "%s: checking that it has all chunks; Ctrl-C leaves that to the next run", e->name);
+        if (!is_auditing && ++uncounted == COUNT_POLLS_MAX)
+            return true;
+        if (polls == QUIET_POLLS)
+            (void)cli_fail("%s: checking that it has all chunks; you may interrupt this", e->name);
         usleep(AUDIT_POLL_US);
     }
     return false;

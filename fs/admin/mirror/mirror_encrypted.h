@@ -45,9 +45,9 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
 /* Whether its bucket is down, or refuses requests. */
 bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e);
-/* Wait for the audit of its node, if one is running, and say whether chunks are missing there. Only
- * a mount that lasts until the end of an audit spares the next ones theirs. */
-bool mirror_encrypted_has_lost_chunks(const struct mirror_encrypted *e,
+/* Wait for the audit of its node, if one is running, and say whether chunks may be missing there.
+ * Only a mount that lasts until the end of an audit spares the next ones theirs. */
+bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
                                       const atomic_bool *is_stopped);
 /* Release the deletion hold that a restore or a rebuild has begun, if that is safe. Call it only
  * after a complete run. Returns whether it was released. */

@@ -6,6 +6,10 @@
 #include "node/drive/scrub_schedule.h"
 #include "node/store/store_set.h"
 
+/* With -o backup, the checks that are not due wait so long. Most runs of a mirror end earlier, and
+ * would only repeat their first pages. */
+#define VSFS_BACKUP_DELAY_NS (60 * VS_NS_PER_S)
+
 struct vsfs_options {
     const char *mountpoint; /* absolute path */
     /* absolute path; it has the metadata and, by default, the stores nodes/n1 .. n5 */

@@ -222,8 +222,8 @@ static const struct conf_option options[] = {
       "not restore the file without DATA. Videos are not described, and checks that are not due "
       "wait for a minute." },
     { "-o random-key", conf_switch, AT(fs.random_key),
-      "With --encrypt: the key has at least 128 random bits, so scrypt need not slow down guessing. "
-      "Encrypted mirrors use it for the keys that they generate." },
+      "With --encrypt: the key has at least 128 random bits, so scrypt need not slow down "
+      "guessing. Encrypted mirrors use it for the keys that they generate." },
     { "-o lease=SECONDS", conf_number, AT(fs.lease_s),
       "How long a silent mount protects its open files from garbage collection. It must be the "
       "same for all mounts of a cluster. Default: 30.",

@@ -151,10 +151,12 @@ static bool may_list_late(const struct vsfs *fs, const struct ns_node *node)
 static int open_bucket(const struct vsfs *fs, const struct ns_node *node, const char *path,
                        struct chunk_store **ret, char why[VS_WHY_BYTES])
 {
+    const int64_t late_ns = vs_now_ns(&vs_clock_system) + VSFS_BACKUP_DELAY_NS;
     const struct s3_store_config config = { .place = path,
                                             .cluster = fs->cluster,
                                             .store = node->uuid,
-                                            .lists_late = may_list_late(fs, node) };
+                                            .first_listing_ns =
+                                                may_list_late(fs, node) ? late_ns : 0 };
     char said[VS_WHY_BYTES];
     int r = s3_store_open(ret, &config, said);
 

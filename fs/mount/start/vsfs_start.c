@@ -51,9 +51,6 @@
 
 #define VSFS_AUDIT_REFRESH_NS (500 * VS_NS_PER_MS) /* longest wait for the digests of the nodes */
 
-/* Most runs of a mirror end earlier, and would repeat the first pages of the repair's audit. */
-#define VSFS_BACKUP_AUDIT_DELAY_NS (60 * VS_NS_PER_S)
-
 /* longest delay of a start by the search for moved fragments; repair continues it */
 #define VSFS_RELOCATE_NS (20 * VS_NS_PER_S)
 
@@ -158,7 +155,7 @@ static int vsfs_start_heal(struct vsfs *fs)
                                         .clock = &vs_clock_system,
                                         .repair_after_ns = fs->opt.repair_after_s * VS_NS_PER_S,
                                         .audit_delay_ns =
-                                            fs->opt.is_backup ? VSFS_BACKUP_AUDIT_DELAY_NS : 0,
+                                            fs->opt.is_backup ? VSFS_BACKUP_DELAY_NS : 0,
                                         .leftover = audit_leftover,
                                         .change_node = change_node,
                                         .arg = fs };
