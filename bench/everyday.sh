@@ -238,22 +238,6 @@ back_up() { # TITLE
     timed peer "$1 / restic" restic_in_minio backup "$OURS/files"
 }
 
-# As an owner does it: on a terminal, where the command generates a key and has it typed back.
-prepare_bucket() {
-    in_minio python3 - "$VSTACKFS" mirror --prepare "$OURS/files" s3://backup/ours --endpoint "http://$S3" \
-        --credentials "$RUN/credentials" <<'END'
-import os, pty, re, sys
-screen = b''
-def read(fd):
-    global screen
-    screen += (data := os.read(fd, 4096))
-    if data and screen.endswith(b'from your sheet: '):
-        os.write(fd, re.search(rb'key +([-0-9a-f]{39})', screen)[1] + b'\n')
-    return data
-sys.exit(pty.spawn(sys.argv[1:], read) != 0)
-END
-}
-
 part_bucket() {
     local server year
     make_small_files "$OURS/files"
@@ -264,7 +248,9 @@ part_bucket() {
     server=$!
     await curl -fs --noproxy '*' "http://$S3/minio/health/cluster"
     restic_in_minio init >"$WORK/said" # It creates the bucket.
-    prepare_bucket >"$WORK/said" 2>&1
+    # On a terminal, the command generates the key.
+    in_minio python3 "$(dirname "$0")/../tests/e2e/type_key_back.py" "$WORK/sheet" "$VSTACKFS" mirror --prepare \
+        "$OURS/files" s3://backup/ours --endpoint "http://$S3" --credentials "$RUN/credentials" >"$WORK/said" 2>&1
     remount
     back_up "bucket: first run"
     for year in 1 2 3; do

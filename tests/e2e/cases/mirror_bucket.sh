@@ -39,19 +39,7 @@ vs_refused 'a script gives --key-file' mirror "$home/Family" "$bucket" "${access
 refute terminal see=sheet: $'key=a\n' see=sheet: $'key=b\n' see=sheet: $'key=c\n' 'see=nothing was copied' -- \
     "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}"
 equal "data directories" "$(find "$home.data/mirrors" -name data)" ''
-python3 - "$WORK/sheet" "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}" <<'END'
-import os, pty, re, sys
-screen = b''
-def read(fd):
-    global screen
-    screen += (data := os.read(fd, 4096))
-    if data and screen.endswith(b'from your sheet: '):
-        os.write(fd, re.search(rb'key +([-0-9a-f]{39})', screen)[1] + b'\n')
-    return data
-status = pty.spawn(sys.argv[2:], read)
-open(sys.argv[1], 'wb').write(screen.replace(b'\r', b''))
-sys.exit(status != 0)
-END
+python3 "$ROOT/tests/e2e/type_key_back.py" "$WORK/sheet" "$VSTACKFS" mirror "$home/Family" "$bucket" "${access[@]}"
 finds 'the first upload of 4.2 MiB takes about' <"$WORK/sheet"
 key=$(sed -n 's/^  key  *//p' "$WORK/sheet")
 equal "the mirror" "$(MNT=$home vs_status '.mirrors[] | "\(.destination) \(.folders)"')" "$bucket [\"Family\"]"
