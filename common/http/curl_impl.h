@@ -11,6 +11,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+struct http_parsed_identity;
+
 struct http_transport {
     pthread_mutex_t owner;  /* Only the I/O thread waits for it, and holds no other lock then. */
     bool may_lend;          /* whether other threads may borrow it; constant */
@@ -26,7 +28,8 @@ struct http_transport {
     /* struct http_slot, linked by `unread`: OpenSSL may have more records of their answers than
      * libcurl has taken */
     struct vs_list unread;
-    struct lost_time_meter meter; /* Only the I/O thread uses it. */
+    struct http_parsed_identity *parsed; /* that of the last new connection with TLS, or NULL */
+    struct lost_time_meter meter;        /* Only the I/O thread uses it. */
 };
 
 struct http_slot {
@@ -62,6 +65,8 @@ bool http_slot_check_option(struct http_slot *s, const char *option, CURLcode re
  * keeps using connections for which the same was set, and makes others anew. False: an option
  * could not be set. */
 bool http_slot_set_identity(struct http_slot *s, const struct http_identity *me);
+/* NULL is allowed. */
+void http_parsed_identity_free(struct http_parsed_identity *p);
 /* Rate limit for warnings about failed exchanges. */
 bool http_transport_may_warn(struct http_transport *t);
 /* Warn that a server is not trusted, but not at each attempt to reach it. */

@@ -287,6 +287,7 @@ void http_transport_free(struct http_transport *t)
         return;
     if (t->multi != NULL)
         curl.multi_cleanup(t->multi);
+    http_parsed_identity_free(t->parsed);
     if (t->epoll_fd >= 0)
         close(t->epoll_fd);
     if (t->wake_fd >= 0)
