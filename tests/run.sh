@@ -8,6 +8,7 @@
 # ("# limit: SECONDS" in a case) and a log in BUILD/logs/; the log of a failure is printed.
 #
 # All tests share one queue, except for cases with a line "# alone: REASON", which run last, one at a time.
+# "# alone under a sanitizer: REASON" counts with VARIANT=asan and VARIANT=tsan.
 # The longest run first, by the times of the last run on this machine, so that none is left alone at the end;
 # where there are none, cases first, by their limits. The ten slowest are printed, and the ten that took most
 # processor time, as root on a machine with cgroup2.
@@ -290,9 +291,15 @@ has_free_slot() {
     [ ${#running[@]} -lt "$JOBS" ]
 }
 
+must_be_alone() {
+    local mark='alone'
+    [[ ${VARIANT:-} != [at]san ]] || mark='alone( under a sanitizer)?'
+    [[ $1 == *.sh ]] && grep -qE "^# $mark: " "$1"
+}
+
 alone=()
 while IFS= read -r t; do
-    if [[ $t == *.sh ]] && grep -q '^# alone: ' "$t"; then
+    if must_be_alone "$t"; then
         alone+=("$t")
         continue
     fi

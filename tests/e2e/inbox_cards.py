@@ -45,6 +45,9 @@ def summary(tree):
 
 
 class Round:
+    # A mount publishes one card at a time, so a round may wait for all others. It hangs only if none of them advances.
+    advanced_at = time.monotonic()
+
     def __init__(self, work, mounts, seed):
         self.random = random.Random(seed)
         self.mounts = mounts
@@ -94,10 +97,11 @@ class Round:
         return not any(files for mount in self.mounts for _, _, files in os.walk(mount / "inbox" / self.name))
 
     def wait_for(self, condition):
-        deadline = time.monotonic() + HANG_S
+        Round.advanced_at = time.monotonic()
         while not condition():
-            assert time.monotonic() < deadline, self.describe()
+            assert time.monotonic() < Round.advanced_at + HANG_S, self.describe()
             time.sleep(0.5)
+        Round.advanced_at = time.monotonic()
 
     def describe(self):
         """Return the size and checksum of each file in the cards, the library and each mount's inbox, on one line."""

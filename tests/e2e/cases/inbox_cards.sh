@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Camera cards and discs stay whole, through two mounts of a cluster, of which one is killed during the last card.
-# SEED and ROUNDS choose other sequences.
+# Seven rounds cover all layouts. SEED and ROUNDS choose other sequences.
 . "$(dirname "$0")/../cluster_lib.sh"
 
 OTHER=$CASE_DIR/other
-cards() { python3 "$ROOT/tests/e2e/inbox_cards.py" "$1" "$WORK" "${SEED:-1}" "${ROUNDS:-10}" "$MNT" "$OTHER"; }
+cards() { python3 "$ROOT/tests/e2e/inbox_cards.py" "$1" "$WORK" "${SEED:-1}" "${ROUNDS:-7}" "$MNT" "$OTHER"; }
 
 cl_up --metas 1
 cl_mount "$OTHER"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Fixed seeds of the model test (docs/TESTING.md), in a local cluster with two mounts.
+# alone under a sanitizer: an idle cluster then needs up to a third of a core, and with no more than that its timeouts expire
 . "$(dirname "$0")/../lib.sh"
 . "$(dirname "$0")/../model_lib.sh"
 

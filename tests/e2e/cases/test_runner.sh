@@ -24,6 +24,14 @@ mkdir "$WORK/queue"
 for n in 1 2 3; do
     echo "cd $WORK/queue; touch started$n; until ls started{1,2,3}; do sleep 0.1; done; touch ended$n" >"$WORK/queue/$n.sh"
 done
-printf '%s\n' '# alone: on purpose' '# limit: 9000' "ls $WORK/queue/ended{1,2,3}" >"$WORK/queue/4.sh"
-LIMIT_S=$PATIENCE_S JOBS=3 STALL_MS='' XDG_CACHE_HOME=$WORK/cache "$ROOT/tests/run.sh" "$WORK/build" "$WORK"/queue/*.sh |
-    finds -x '4 passed, 0 failed'
+# runs_last VARIANT MARK
+runs_last() {
+    rm -rf "$WORK"/queue/{started,ended}? "$WORK/cache"
+    printf '%s\n' "# $2: on purpose" '# limit: 9000' "ls $WORK/queue/ended{1,2,3}" >"$WORK/queue/4.sh"
+    VARIANT=$1 LIMIT_S=$PATIENCE_S JOBS=3 STALL_MS='' XDG_CACHE_HOME=$WORK/cache \
+        "$ROOT/tests/run.sh" "$WORK/build" "$WORK"/queue/*.sh | finds -x '4 passed, 0 failed'
+}
+runs_last release alone
+runs_last asan alone
+runs_last tsan 'alone under a sanitizer'
+refute runs_last release 'alone under a sanitizer'
