@@ -111,6 +111,14 @@ static int target_check(struct vsfs *fs, const struct rename_ends *e)
     return r > 0 ? -ESTALE : r;
 }
 
+/* The renamed file has taken the name of an alias, whose file is unchanged. Call this before the
+ * file can be published, which gives it an alias of the same name. */
+static void target_alias_drop(struct vsfs *fs, const struct rename_ends *e)
+{
+    if (e->dst.kind == NAMES_ALIAS)
+        inbox_alias_drop(fs, e->to.dir, e->to.text, e->to.len);
+}
+
 /* ---- renaming a provisional file ---- */
 
 /* Free the new name. 1: a stored file keeps it until the commit replaces that file. The caller
@@ -146,6 +154,7 @@ static int rename_provisional(struct vsfs *fs, struct rename_ends *e)
     if (r >= 0)
         r = provisional_move(fs->provisional, i, e->to.dir, e->to.text, e->to.len, vsfs_now(fs));
     if (r == 0) {
+        target_alias_drop(fs, e);
         pthread_mutex_lock(&i->lock);
         hid = i->replace;
         i->replace = over == 1;
@@ -251,8 +260,10 @@ static int rename_stored(struct vsfs *fs, struct rename_ends *e)
         r = rename_entry(fs, e, &entry, &answer);
     if (r == -EEXIST && (e->flags & RENAME_NOREPLACE) == 0)
         r = -ESTALE;
-    if (r == 0)
+    if (r == 0) {
+        target_alias_drop(fs, e);
         orphan_lost_name(fs, &answer.replaced);
+    }
     if (r == 0 && e->dst.kind == NAMES_PROVISIONAL)
         names_detach(fs, dst);
     if (dst != NULL)
@@ -295,6 +306,7 @@ static int rename_alias(struct vsfs *fs, struct rename_ends *e)
         return r;
     if (inside && (e->dst.kind == NAMES_PROVISIONAL || e->dst.kind == NAMES_STORED))
         inbox_unlink(fs, e->to.dir, e->to.text, e->to.len);
+    target_alias_drop(fs, e);
     inbox_name_made(fs, e->to);
     ino = inbox_alias_find(fs, e->from.dir, e->from.text, e->from.len);
     if (inbox_alias_drop(fs, e->from.dir, e->from.text, e->from.len) == 1 && inside &&
@@ -396,9 +408,6 @@ static int rename_once(struct vsfs *fs, struct rename_ends *e)
         r = rename_alias(fs, e);
     else
         r = rename_stored(fs, e);
-    if (r == 0 && e->dst.kind == NAMES_ALIAS)
-        /* Only the alias is removed; its film is unchanged. */
-        inbox_alias_drop(fs, e->to.dir, e->to.text, e->to.len);
     if (r == -ENOENT && e->src.kind == NAMES_STORED && inbox_has_dir(fs->inbox, e->from.dir))
         r = -ESTALE; /* The file was published after it was found. */
     return r;

@@ -5,8 +5,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -258,6 +260,35 @@ static void renaming_onto_the_alias_leaves_the_film_alone(void **state)
     expect_both(r, "second");
 }
 
+/* The renamed file is published in the background, perhaps before the rename has returned. */
+static void a_file_that_is_renamed_onto_an_alias_keeps_the_name(void **state)
+{
+    struct names_rig *r = *state;
+
+    for (int round = 0; round < 50; round++) {
+        char text[NAMES_TEXT_MAX];
+
+        snprintf(text, sizeof(text), "take %02d", round);
+        names_rig_put(r, INBOX, "film.part", text);
+        assert_int_equal(names_rig_rename(r, INBOX, "film.part", INBOX, "film", 0), 0);
+        names_rig_settle(r);
+        assert_int_equal(names_rig_kind(r, INBOX, "film"), NAMES_ALIAS);
+        names_rig_check(r, INBOX, "film", text);
+    }
+}
+
+static void an_alias_that_is_renamed_onto_an_alias_keeps_the_name(void **state)
+{
+    struct names_rig *r = *state;
+
+    names_rig_put(r, INBOX, "other", "second");
+    assert_int_equal(names_rig_rename(r, ROOT, "film", ROOT, "elsewhere", 0), 0);
+    assert_int_equal(names_rig_rename(r, INBOX, "other", INBOX, "film", 0), 0);
+    assert_int_equal(names_rig_kind(r, INBOX, "film"), NAMES_ALIAS);
+    names_rig_check(r, INBOX, "film", "second");
+    names_rig_check(r, ROOT, "elsewhere", "bytes");
+}
+
 static void renaming_onto_what_is_about_to_be_published_leaves_it_alone(void **state)
 {
     struct names_rig *r = *state;
@@ -329,6 +360,16 @@ static void a_film_that_moved_on_is_not_renamed_by_its_alias(void **state)
 
 #define ALIAS_TEST(f) cmocka_unit_test_setup_teardown(f, setup, names_rig_teardown)
 
+/* A thread that is woken then runs ahead of the one that has woken it. */
+static bool use_one_core(void)
+{
+    cpu_set_t cores;
+
+    CPU_ZERO(&cores);
+    CPU_SET((size_t)sched_getcpu(), &cores);
+    return sched_setaffinity(0, sizeof(cores), &cores) == 0;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -349,11 +390,15 @@ int main(void)
         ALIAS_TEST(the_alias_of_a_duplicate_survives_a_lookup_during_its_publish),
         ALIAS_TEST(an_expired_alias_never_cuts_the_film),
         ALIAS_TEST(renaming_onto_the_alias_leaves_the_film_alone),
+        ALIAS_TEST(a_file_that_is_renamed_onto_an_alias_keeps_the_name),
+        ALIAS_TEST(an_alias_that_is_renamed_onto_an_alias_keeps_the_name),
         ALIAS_TEST(renaming_onto_an_unfinished_upload_takes_its_name),
         ALIAS_TEST(renaming_the_alias_renames_the_film),
         ALIAS_TEST(renaming_the_alias_never_replaces_what_is_published),
         ALIAS_TEST(a_film_that_moved_on_is_not_renamed_by_its_alias),
     };
 
+    if (!use_one_core())
+        return 1;
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
