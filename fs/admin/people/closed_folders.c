@@ -23,6 +23,32 @@ struct search {
     unsigned count;
 };
 
+static void folder_path(const struct search *s, const char *below, char ret[CLI_PATH_BYTES])
+{
+    if (strcmp(s->grant->path, ".") == 0)
+        snprintf(ret, CLI_PATH_BYTES, "%s%s", s->household->mountpoint, below);
+    else
+        snprintf(ret, CLI_PATH_BYTES, "%s/%s%s", s->household->mountpoint, s->grant->path, below);
+}
+
+/* Files that were moved in often have folders that everybody may read, and only one may change. */
+static void add_warning_for_rest(const struct search *s)
+{
+    char path[CLI_PATH_BYTES], space[CLI_QUOTED_BYTES], text[VS_WHY_BYTES];
+    VS_AUTO_FREE char *advice = NULL;
+
+    snprintf(text, sizeof(text), "the same holds for %u more folders in %.600s",
+             s->count - NAMED_MAX, s->grant->path);
+    folder_path(s, "", path);
+    if (s->grant->grant.access != GRANT_WRITE)
+        vs_json_add_text(s->warnings, text);
+    else if (asprintf(&advice,
+                      "%s; for all that are not private, run: find %s -type d ! -perm -o=rx -prune "
+                      "-o -type d -exec chgrp " MACHINE_GROUP " {} + -exec chmod g+rwxs {} +",
+                      text, cli_quote(path, space)) >= 0)
+        vs_json_add_text(s->warnings, advice);
+}
+
 static void add_warning(const struct search *s, const char *below)
 {
     const struct grant *grant = &s->grant->grant;
@@ -30,10 +56,7 @@ static void add_warning(const struct search *s, const char *below)
     char path[CLI_PATH_BYTES], space[CLI_QUOTED_BYTES], *text;
     const char *quoted;
 
-    if (strcmp(s->grant->path, ".") == 0)
-        snprintf(path, sizeof(path), "%s%s", s->household->mountpoint, below);
-    else
-        snprintf(path, sizeof(path), "%s/%s%s", s->household->mountpoint, s->grant->path, below);
+    folder_path(s, below, path);
     quoted = cli_quote(path, space);
     if (asprintf(&text,
                  "%s cannot %s %s; to allow it, run: chgrp " MACHINE_GROUP " %s && chmod %s %s",
@@ -73,15 +96,11 @@ void closed_folders_warn(const struct household *h, const struct folder_grant *g
                          struct vs_json *warnings)
 {
     struct search s = { h, g, warnings, account_library_gid(), 0 };
-    char text[VS_WHY_BYTES];
     pthread_t thread;
 
     if (vs_thread_start(&thread, search_as_person, &s) < 0)
         return;
     pthread_join(thread, NULL);
-    if (s.count <= NAMED_MAX)
-        return;
-    snprintf(text, sizeof(text), "the same holds for %u more folders in %.600s",
-             s.count - NAMED_MAX, g->path);
-    vs_json_add_text(warnings, text);
+    if (s.count > NAMED_MAX)
+        add_warning_for_rest(&s);
 }

@@ -112,6 +112,15 @@ with_password add ben --read .
 refused 'exists already' add carl --read .
 user change carl --write Clients/Acme
 refute grep cannot "$WORK/out"
+nas bash -ec 'cd /mnt/videos/Clients/Acme; mkdir -p moved/"day "{1..12} moved/own/diary
+    chown -R anna:anna moved; chmod -R 00755 moved; chmod 700 moved/own'
+user change carl --write Clients/Acme
+says "4 more folders"
+nas sh -ec "$(sed -n 's/.*more folders.*run: //p' "$WORK/out")"
+user change carl --write Clients/Acme
+equal "closed folders" "$(grep -oP 'cannot write to \K[^;]*' "$WORK/out")" $V/Clients/Acme/moved/own
+equal "the private ones" "$(nas stat -c %a:%G $V/Clients/Acme/moved/own{,/diary} | xargs)" '700:anna 755:anna'
+nas rm -r $V/Clients/Acme/moved
 granted='ben:read:. carl:read:Stock carl:write:Clients/Acme dora:write:Stock'
 equal grants "$(grants)" "$granted"
 equal "the account" "$(nas id -Gn carl) $(nas getent passwd carl | cut -d : -f 7) $(nas getent shadow carl | cut -d : -f 2)" 'vstack-people /usr/sbin/nologin !'
