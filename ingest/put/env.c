@@ -30,7 +30,6 @@ int upload_env_new(struct upload_env **ret, const struct upload_env_config *conf
     env->exec = config->exec;
     env->cutter = config->cutter;
     env->missed = config->missed;
-    env->needs_segment_copy = config->needs_segment_copy;
     env->awaits_space = config->awaits_space;
     env->awaits_space_arg = config->awaits_space_arg;
     env->key = config->key;

@@ -57,7 +57,6 @@ struct upload_env {
     bool (*awaits_space)(void *arg, bool is_refused, uint64_t *ticket);
     void *awaits_space_arg;
     uint64_t budget, mount;
-    bool needs_segment_copy;
     struct buf_pool pool;
     pthread_mutex_t lock;
     pthread_cond_t ended; /* signalled when `objects` becomes 0 */

@@ -204,6 +204,8 @@ static int copies_begin(struct writing *m, struct segment_copy **ret)
     r = segment_copy_new(ret, m->env, m->w->session, &note, SEGMENTS_AT_ONCE);
     if (r == 0 && m->w->session->is_metadata)
         segment_copy_require(*ret, copies_as_safe_as_chunks(m->w));
+    if (r == 0 && m->w->is_rescue)
+        segment_copy_require(*ret, 0);
     return r;
 }
 

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define COPIES_SAFE 3 /* Any two may be lost. */
+
 struct copy_put {
     struct store_put req;
     struct copy_item *item;
@@ -59,6 +61,7 @@ int segment_copy_new(struct segment_copy **ret, struct upload_env *env,
     c->session = session;
     c->note = *note;
     c->cap = count;
+    c->required = 1;
     *ret = c;
     return 0;
 }
@@ -168,10 +171,10 @@ static void copy_put_done(struct store_put *req)
 
 /* ---- sending the copies ---- */
 
-/* Return the usable stores that have space, or all usable ones if those are too few. */
-static struct node_set stores_for_required(const struct segment_copy *c,
-                                           const struct up_candidate *stores, unsigned count,
-                                           const struct node_set *usable)
+/* Return the usable stores that have space. If those are too few, the others use their reserve. */
+static struct node_set stores_for_copies(const struct segment_copy *c,
+                                         const struct up_candidate *stores, unsigned count,
+                                         const struct node_set *usable)
 {
     struct node_set with_space = { 0 };
     uint64_t bytes = 0;
@@ -185,15 +188,7 @@ static struct node_set stores_for_required(const struct segment_copy *c,
         node_set_add(&with_space, e);
         found++;
     }
-    return found >= c->required ? with_space : *usable;
-}
-
-static bool are_all_buckets(const struct up_candidate *stores, unsigned count)
-{
-    for (unsigned e = 0; e < count; e++)
-        if (stores[e].place != VS_PLACE_BUCKET)
-            return false;
-    return count > 0;
+    return found >= c->required && found >= COPIES_SAFE ? with_space : *usable;
 }
 
 /* Choose stores that are up, beginning with a different one each time. */
@@ -210,17 +205,14 @@ static void copy_choose(struct segment_copy *c, const struct upload_disks *disks
         if (looked[e].up && !looked[e].closed && !looked[e].silent &&
             !up_store_record_locked(env, e)->silent)
             node_set_add(&usable, e);
-    if (c->required > 0)
-        usable = stores_for_required(c, looked, count, &usable);
-    else if (env->needs_segment_copy || are_all_buckets(looked, count))
-        c->required = 1;
+    usable = stores_for_copies(c, looked, count, &usable);
     up_disks_mark_locked(env, disks, looked, count);
     c->asked = up_choose_copies(looked, count, &usable, turn, SEGMENT_COPY_STORES, c->entry);
     if (c->session->is_metadata)
         up_move_copies_home(looked, count, &usable, c->asked, c->entry);
-    /* Without a copy no salvage finds the file, so a bucket that is slow or away is waited for. */
+    /* Without a copy no salvage finds the file, so a store that is slow is waited for. */
     for (unsigned e = 0; e < count && c->asked == 0; e++)
-        if (looked[e].up && !looked[e].closed && looked[e].place == VS_PLACE_BUCKET)
+        if (looked[e].up && !looked[e].closed)
             c->entry[c->asked++] = (uint16_t)e;
     for (unsigned n = 0; n < c->count && c->asked > 0; n++) {
         c->item[n].note.red =
@@ -254,7 +246,7 @@ static void copy_put_one(struct segment_copy *c, struct copy_item *item, unsigne
                                  .data = item->payload.data,
                                  .bytes = item->payload.len,
                                  .ticket = item->ticket,
-                                 .is_metadata = c->session->is_metadata,
+                                 .is_metadata = true,
                                  .done = copy_put_done };
     memcpy(p->req.sha256, item->sha256, sizeof(p->req.sha256));
     if (store != NULL) {

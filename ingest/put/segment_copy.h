@@ -3,14 +3,13 @@
  *
  * Happy path: each segment is put on up to SEGMENT_COPY_STORES stores that are up, and all of them
  * answer that it is durable. Failure: after SEGMENT_COPY_WAIT_MS the rest is not waited for, if
- * more than half have the segment. A store that refuses is left out. The upload succeeds even
- * without any copy, since the registers have everything. A copy that is written after its segment
- * was given up stays on the store until the next audit finds it.
+ * more than half have the segment. A store that refuses is left out. A copy that is written after
+ * its segment was given up stays on the store until the next audit finds it.
  *
- * Only the segment copies of the metadata snapshot lead a salvage to its chunks and to the keys, so
- * it fails without the copies that segment_copy_require() asks for. No repair can make a first
- * copy. So every upload needs one if the library is a backup (needs_segment_copy), or is all in
- * buckets, where one outage or quota refuses all copies.
+ * No repair can make a first copy, so an upload fails without one, unless its writer has been
+ * told of a failure already. The copies may use the reserve
+ * of a full disk, so that the chunks that have filled it are not lost. Only the segment copies of
+ * the metadata snapshot lead a salvage to its chunks and to the keys, so it requires more.
  *
  * Threads: any; it takes the lock of the env. */
 #ifndef VS_INGEST_PUT_SEGMENT_COPY_H
@@ -31,7 +30,8 @@ typedef void segment_copy_fn(void *arg, int status);
  * not used. The only error is -ENOMEM. */
 int segment_copy_new(struct segment_copy **ret, struct upload_env *env,
                      struct upload_session *session, const struct frag_note *note, unsigned count);
-/* Fail unless each segment gets this many durable copies. Call it before segment_copy_put(). */
+/* Fail unless each segment gets this many durable copies, instead of one. Call it before the put.
+ */
 void segment_copy_require(struct segment_copy *c, unsigned copies);
 /* Add a segment. `payload` belongs to `c` afterwards. */
 void segment_copy_add(struct segment_copy *c, const struct vs_id *id, uint64_t offset,

@@ -43,9 +43,8 @@ struct upload_env_config {
     struct cutter *cutter; /* finds keyframes of live streams; NULL: files are cut by size */
     size_t budget_bytes;   /* size of the memory budget; 0 means UPLOAD_BUDGET_BYTES_DEFAULT */
     const struct vs_clock *clock;
-    uint64_t mount;          /* the mount that its sessions belong to, or 0 */
-    _Atomic bool *missed;    /* set when a replaced fragment could not be deleted; may be NULL */
-    bool needs_segment_copy; /* see ingest/put/segment_copy.h */
+    uint64_t mount;       /* the mount that its sessions belong to, or 0 */
+    _Atomic bool *missed; /* set when a replaced fragment could not be deleted; may be NULL */
     /* encrypts all that is stored; owned by the caller. NULL: the store is not encrypted */
     const struct crypt_key *key;
     /* Called before a chunk is placed; may be NULL, and must not block. True: space is being freed,
@@ -185,6 +184,7 @@ struct manifest_write {
     /* Text of the key slots that is kept beside that description, where anybody can read it. Owned
      * by the caller; empty for all but the copy of the metadata. */
     struct vs_buf keys;
+    bool is_rescue; /* of what a failed writer has stored; it succeeds without any such copy */
     manifest_write_fn *done;
     int status;
     struct mf_head head;   /* result: the head, which the caller closes */

@@ -3,7 +3,7 @@
 
 #include "common/base/assert.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
+#include "node/store/store_call.h"
 
 /* A page covers many owners that have few fragments, which saves requests to a bucket. */
 #define PAGE_KEYS    256
@@ -13,33 +13,18 @@
  * replica begins with a random one. These are about 2,000 starts. */
 #define INCARNATIONS_SKIPPED_MAX (1u << 24)
 
-struct page {
-    struct store_list list;
-    struct waiter waiter;
-    struct frag_key keys[PAGE_KEYS];
-};
-
-static void page_done(struct store_list *l)
-{
-    waiter_wake(&vs_container_of(l, struct page, list)->waiter);
-}
-
 /* Returns the number of keys after `after`, at most `max`, or a negative code. */
-static int page_read(struct page *p, struct chunk_store *store, struct frag_key after, uint32_t max,
-                     bool from_memory)
+static int page_read(struct frag_key keys[static PAGE_KEYS], struct chunk_store *store,
+                     struct frag_key after, uint32_t max, bool from_memory)
 {
+    struct store_call c = {
+        .list = { .after = after, .keys = keys, .keys_max = max, .from_memory = from_memory }
+    };
+
     VS_ASSERT(max <= PAGE_KEYS);
-    p->waiter = (struct waiter)WAITER_INIT;
-    p->list = (struct store_list){ .after = after,
-                                   .keys = p->keys,
-                                   .keys_max = max,
-                                   .from_memory = from_memory,
-                                   .done = page_done };
-    chunk_store_list(store, &p->list);
-    waiter_wait(&p->waiter);
-    if (p->list.status < 0)
-        return p->list.status;
-    return (int)p->list.keys_count;
+    store_call_list(&c, store);
+    store_call_wait(&c);
+    return c.list.status < 0 ? c.list.status : (int)c.list.keys_count;
 }
 
 /* Return a key that sorts before all fragments of the ids with this owner and sequence number, and
@@ -98,16 +83,16 @@ int fence_find_ahead(struct chunk_store *store, const struct fence_search *searc
 {
     struct frag_key after = { 0 };
     uint64_t limit = search->limit, highest = 0;
-    struct page page;
+    struct frag_key page[PAGE_KEYS];
 
     VS_ASSERT(limit > 0);
     for (unsigned request = 0; request < REQUESTS_MAX; request++) {
-        const int count = page_read(&page, store, after, PAGE_KEYS, search->from_memory);
+        const int count = page_read(page, store, after, PAGE_KEYS, search->from_memory);
 
         if (count < 0)
             return count;
         for (int i = 0; i < count; i++) {
-            const struct vs_id *id = &page.keys[i].chunk;
+            const struct vs_id *id = &page[i].chunk;
 
             if (!fence_id_is_well_formed(id))
                 continue;
@@ -124,22 +109,21 @@ int fence_find_ahead(struct chunk_store *store, const struct fence_search *searc
             *ret_seq = highest;
             return 1;
         }
-        after = next_position(&page.keys[count - 1], search, limit);
+        after = next_position(&page[count - 1], search, limit);
     }
     return -E2BIG;
 }
 
 int fence_find_chunk(struct chunk_store *store, const struct vs_id *chunk, bool from_memory)
 {
-    struct page page;
+    struct frag_key page[PAGE_KEYS];
     int count;
 
     if (vs_id_seq(chunk) == 0) /* No journal reserves that number. */
         return 0;
-    count =
-        page_read(&page, store, key_before(vs_id_pid(chunk), vs_id_inc(chunk), vs_id_seq(chunk)), 1,
-                  from_memory);
+    count = page_read(page, store, key_before(vs_id_pid(chunk), vs_id_inc(chunk), vs_id_seq(chunk)),
+                      1, from_memory);
     if (count <= 0)
         return count;
-    return vs_id_cmp(&page.keys[0].chunk, chunk) == 0;
+    return vs_id_cmp(&page[0].chunk, chunk) == 0;
 }

@@ -2,10 +2,10 @@
 #include "meta/gc/unknown_files.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "meta/model/manifest.h"
 #include "meta/model/segment_note.h"
 #include "meta/rescue/note_decrypt.h"
+#include "node/store/store_call.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,29 +32,17 @@ static int is_unregistered(const struct search *s, const struct vs_id *id)
 
 /* ---- the copy of a segment ---- */
 
-struct copy_read {
-    struct store_get get;
-    struct waiter done;
-};
-
-static void copy_read_done(struct store_get *g)
-{
-    waiter_wake(&vs_container_of(g, struct copy_read, get)->done);
-}
-
 static int copy_read(const struct search *s, struct chunk_store *store, const struct frag_key *key,
                      struct vs_buf *ret)
 {
-    struct copy_read read = { .done = WAITER_INIT };
+    struct store_call read = {};
     const int r = vs_buf_reserve(ret, SEGMENT_NOTE_BYTES_MAX, SEGMENT_NOTE_BYTES_MAX);
 
     if (r < 0)
         return r;
-    read.get = (struct store_get){
-        .key = *key, .bytes = SEGMENT_NOTE_BYTES_MAX, .dst = ret->data, .done = copy_read_done
-    };
-    chunk_store_get(store, &read.get);
-    waiter_wait(&read.done);
+    read.get = (struct store_get){ .key = *key, .bytes = SEGMENT_NOTE_BYTES_MAX, .dst = ret->data };
+    store_call_get(&read, store);
+    store_call_wait(&read);
     if (read.get.status < 0)
         return read.get.status;
     ret->len = read.get.got_bytes;

@@ -2,16 +2,15 @@
 #include "meta/inventory/relocate.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "meta/consensus/frag_rule.h"
 #include "meta/inventory/chunk_walk.h"
+#include "node/store/store_call.h"
 #include <string.h>
 
 #define FOUND_MAX 256 /* fragments of one chunk that are considered */
 
 struct found {
-    struct store_stat stat;
-    struct waiter waiter;
+    struct store_call call;
     const struct frag_list *list;
     bool is_named; /* by the register, with its checksums */
 };
@@ -39,30 +38,23 @@ static unsigned fragments_list(struct frag_lists *lists, const struct vs_id *id,
                 frag_facts_of(&keys[k], list->node, FRAG_SESSION_UNKNOWN, v).named &&
                 place_frag_has_checksums(&v->frag[keys[k].fragment]);
 
-            found[count++] = (struct found){ { .key = keys[k] }, WAITER_INIT, list, is_named };
+            found[count++] = (struct found){ { .stat = { .key = keys[k] } }, list, is_named };
             named += is_named;
         }
     }
     return named < count ? count : 0;
 }
 
-static void stat_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct found, stat)->waiter);
-}
-
 /* Read the record of each fragment. One that cannot belong to the chunk gets an error. */
 static void fragments_describe(const struct place_value *v, struct found *found, unsigned count)
 {
+    for (unsigned i = 0; i < count; i++)
+        store_call_stat(&found[i].call, found[i].list->store);
     for (unsigned i = 0; i < count; i++) {
-        found[i].stat.done = stat_done;
-        chunk_store_stat(found[i].list->store, &found[i].stat);
-    }
-    for (unsigned i = 0; i < count; i++) {
-        struct store_stat *s = &found[i].stat;
+        struct store_stat *s = &found[i].call.stat;
         const struct vs_redundancy *red = &s->note.red;
 
-        waiter_wait(&found[i].waiter);
+        store_call_wait(&found[i].call);
         if (s->status == 0 &&
             (s->is_damaged || vs_redundancy_check(red) < 0 ||
              s->note.chunk_bytes != v->chunk_bytes || s->key.fragment >= red->k + red->m ||
@@ -79,13 +71,13 @@ static struct group group_of(const struct vs_redundancy *red, const struct found
     for (const struct found *f = found; f < found + count; f++) {
         const struct found *rival;
 
-        if (f->stat.status < 0 || !vs_redundancy_same(&f->stat.note.red, red))
+        if (f->call.stat.status < 0 || !vs_redundancy_same(&f->call.stat.note.red, red))
             continue;
-        rival = g.at[f->stat.key.fragment];
+        rival = g.at[f->call.stat.key.fragment];
         g.spare += rival == NULL;
         if (rival == NULL || f->is_named ||
-            (!rival->is_named && f->stat.key.generation > rival->stat.key.generation))
-            g.at[f->stat.key.fragment] = f;
+            (!rival->is_named && f->call.stat.key.generation > rival->call.stat.key.generation))
+            g.at[f->call.stat.key.fragment] = f;
     }
     return g;
 }
@@ -99,9 +91,9 @@ static struct group group_choose(const struct place_value *v, const struct found
     for (unsigned i = 0; i < count; i++) {
         struct group g;
 
-        if (found[i].stat.status < 0)
+        if (found[i].call.stat.status < 0)
             continue;
-        g = group_of(&found[i].stat.note.red, found, count);
+        g = group_of(&found[i].call.stat.note.red, found, count);
         if (g.spare >= 0 && g.spare > best.spare)
             best = g;
     }
@@ -141,8 +133,8 @@ static struct place_value value_of(const struct group *g, const struct place_val
     struct place_value v = *old;
 
     for (unsigned i = 0; i < count; i++)
-        if (found[i].stat.key.generation > v.generation)
-            v.generation = found[i].stat.key.generation;
+        if (found[i].call.stat.key.generation > v.generation)
+            v.generation = found[i].call.stat.key.generation;
     v.generation++;
     v.red = g->red;
     for (unsigned i = 0; i < (unsigned)v.red.k + v.red.m; i++) {
@@ -150,9 +142,9 @@ static struct place_value value_of(const struct group *g, const struct place_val
 
         if (f != NULL) {
             v.frag[i] = (struct place_frag){ .node = f->list->node,
-                                             .generation = f->stat.key.generation,
-                                             .table_crc = f->stat.table_crc };
-            memcpy(v.frag[i].sha256, f->stat.sha256, sizeof(v.frag[i].sha256));
+                                             .generation = f->call.stat.key.generation,
+                                             .table_crc = f->call.stat.table_crc };
+            memcpy(v.frag[i].sha256, f->call.stat.sha256, sizeof(v.frag[i].sha256));
         } else if (!vs_redundancy_same(&v.red, &old->red)) {
             /* No node has this number, so repair treats the fragment as lost. */
             v.frag[i] = (struct place_frag){ .node = NS_NODE_NUMBER_MAX + 1 + i,

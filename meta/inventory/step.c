@@ -9,10 +9,10 @@
 #include "common/base/clock.h"
 #include "common/base/err.h"
 #include "common/http/identity.h"
-#include "common/os/waiter.h"
 #include "meta/client/reg_rule.h"
 #include "meta/model/fence_state.h"
 #include "meta/model/place_value.h"
+#include "node/store/store_call.h"
 #include <string.h>
 
 #define STORE_TRIES_MAX 5
@@ -117,26 +117,15 @@ int collect_tomb(const struct collect_env *env, const struct meta_reg *regs, uin
 
 /* ---- fragments on one store ---- */
 
-struct collect_list_req {
-    struct store_list list;
-    struct waiter waiter;
-};
-
-static void list_done(struct store_list *l)
-{
-    waiter_wake(&vs_container_of(l, struct collect_list_req, list)->waiter);
-}
-
 int collect_list_of(struct chunk_store *store, struct store_list *list)
 {
-    struct collect_list_req r = { .waiter = WAITER_INIT };
+    struct store_call r = {};
 
     for (unsigned tries = 0; tries < STORE_TRIES_MAX; tries++) {
         r.list = *list;
-        r.list.done = list_done;
         r.list.status = 0;
-        chunk_store_list(store, &r.list);
-        waiter_wait(&r.waiter);
+        store_call_list(&r, store);
+        store_call_wait(&r);
         if (r.list.status != -EAGAIN)
             break;
         usleep(STORE_RETRY_US);
@@ -151,61 +140,37 @@ int collect_list(struct chunk_store *store, const struct frag_key *after, struct
                            &(struct store_list){ .after = *after, .keys = keys, .keys_max = max });
 }
 
-struct collect_stat_req {
-    struct store_stat stat;
-    struct waiter waiter;
-};
-
-static void stat_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct collect_stat_req, stat)->waiter);
-}
-
 int collect_stat(struct chunk_store *store, const struct frag_key *keys, uint32_t n,
                  struct frag_origin *origins, int *status)
 {
-    VS_AUTO_FREE struct collect_stat_req *reqs = calloc(COLLECT_PAGE, sizeof(*reqs));
+    VS_AUTO_FREE struct store_call *reqs = calloc(n + 1, sizeof(*reqs));
 
     if (reqs == NULL)
         return -ENOMEM;
     VS_ASSERT(n <= COLLECT_PAGE);
     for (uint32_t i = 0; i < n; i++) {
-        reqs[i] = (struct collect_stat_req){ { .key = keys[i], .done = stat_done }, WAITER_INIT };
-        chunk_store_stat(store, &reqs[i].stat);
+        reqs[i].stat.key = keys[i];
+        store_call_stat(&reqs[i], store);
     }
     for (uint32_t i = 0; i < n; i++) {
-        waiter_wait(&reqs[i].waiter);
+        store_call_wait(&reqs[i]);
         status[i] = reqs[i].stat.status;
         origins[i] = (struct frag_origin){ reqs[i].stat.note.session, reqs[i].stat.note.inode };
     }
     return 0;
 }
 
-struct collect_del_req {
-    struct store_del del;
-    struct waiter waiter;
-    bool is_sent; /* whether it was sent and is not answered yet */
-};
-
-static void del_done(struct store_del *d)
-{
-    waiter_wake(&vs_container_of(d, struct collect_del_req, del)->waiter);
-}
-
 /* Send the deletes in reqs[0 .. n) that were not sent yet. Returns how many the store has refused
  * with -EAGAIN. */
-static uint32_t delete_try(struct chunk_store *store, struct collect_del_req *reqs, uint32_t n)
+static uint32_t delete_try(struct chunk_store *store, struct store_call *reqs, uint32_t n)
 {
     uint32_t again = 0;
 
+    for (uint32_t i = 0; i < n; i++)
+        if (reqs[i].del.status == -EAGAIN)
+            store_call_del(&reqs[i], store);
     for (uint32_t i = 0; i < n; i++) {
-        reqs[i].is_sent = reqs[i].del.status == -EAGAIN;
-        if (reqs[i].is_sent)
-            chunk_store_del(store, &reqs[i].del);
-    }
-    for (uint32_t i = 0; i < n; i++) {
-        if (reqs[i].is_sent)
-            waiter_wait(&reqs[i].waiter);
+        store_call_wait(&reqs[i]);
         again += reqs[i].del.status == -EAGAIN;
     }
     return again;
@@ -226,7 +191,7 @@ static int delete_by(struct meta_client *meta, struct chunk_store *store,
                      const struct frag_key *keys, uint32_t n, const struct meta_reg *regs,
                      uint32_t reg_count)
 {
-    VS_AUTO_FREE struct collect_del_req *reqs = calloc(COLLECT_PAGE, sizeof(*reqs));
+    VS_AUTO_FREE struct store_call *reqs = calloc(n + 1, sizeof(*reqs));
     uint32_t at = 0;
     int r;
 
@@ -239,13 +204,10 @@ static int delete_by(struct meta_client *meta, struct chunk_store *store,
     if (r < 0)
         return r;
     for (uint32_t i = 0; i < n; i++)
-        reqs[i] =
-            (struct collect_del_req){ { .key = keys[i],
-                                        .ticket = ticket_find(regs, reg_count, &at, &keys[i].chunk),
-                                        .done = del_done,
-                                        .status = -EAGAIN },
-                                      WAITER_INIT,
-                                      false };
+        reqs[i].del =
+            (struct store_del){ .key = keys[i],
+                                .ticket = ticket_find(regs, reg_count, &at, &keys[i].chunk),
+                                .status = -EAGAIN };
     for (unsigned tries = 0; delete_try(store, reqs, n) > 0 && tries < STORE_TRIES_MAX; tries++)
         usleep(STORE_RETRY_US);
     for (uint32_t i = 0; i < n; i++)
@@ -296,42 +258,46 @@ static uint32_t ids_skip(const struct vs_id *ids, uint32_t n, uint32_t at,
 
 /* Delete all fragments of the ids that are `gone`, of any number and generation. The store's list
  * is ordered by chunk, so contiguous ids need one walk, and distant ones a look-up each. `regs` has
- * the ticket of each id. */
+ * the ticket of each id.
+ *
+ * The deletes are gathered, because a bucket is searched by the fence before each batch. `keys` has
+ * room for two pages: the gathered ones, and the listed ones behind them. */
 static int remove_fragments(struct meta_client *meta, struct chunk_store *store,
                             const struct vs_id *ids, uint32_t n, const bool *gone,
                             struct frag_key *keys, const struct meta_reg *regs)
 {
-    struct frag_key after = { .chunk = ids[0] };
-    uint32_t at = 0;
+    struct frag_key *const page = keys + COLLECT_PAGE;
+    struct store_list list = {
+        .after.chunk = ids[0], .keys = page, .keys_max = COLLECT_PAGE, .is_own_enough = true
+    };
+    uint32_t at = 0, doomed = 0;
+    int count = COLLECT_PAGE, r = 0;
 
-    while (at < n) {
-        int count = collect_list(store, &after, keys, COLLECT_PAGE);
-        uint32_t doomed = 0;
-        struct frag_key last;
-        int r;
-
-        if (count <= 0)
-            return count;
-        last = keys[count - 1];
-        for (int i = 0; i < count && at < n; i++) {
-            at = ids_skip(ids, n, at, &keys[i].chunk);
-            if (at < n && gone[at] && vs_id_cmp(&ids[at], &keys[i].chunk) == 0)
-                keys[doomed++] = keys[i];
+    while (r == 0 && at < n && count == COLLECT_PAGE) {
+        count = collect_list_of(store, &list);
+        for (int i = 0; r == 0 && i < count && at < n; i++) {
+            at = ids_skip(ids, n, at, &page[i].chunk);
+            if (at < n && gone[at] && vs_id_cmp(&ids[at], &page[i].chunk) == 0)
+                keys[doomed++] = page[i];
+            if (doomed == COLLECT_PAGE) {
+                r = delete_by(meta, store, keys, doomed, regs, n);
+                doomed = 0;
+            }
         }
-        r = delete_by(meta, store, keys, doomed, regs, n);
-        if (r < 0 || count < COLLECT_PAGE)
-            return r;
-        after = last;
-        if (at < n && vs_id_cmp(&ids[at], &last.chunk) > 0)
-            after = (struct frag_key){ .chunk = ids[at] };
+        if (count > 0)
+            list.after = page[count - 1];
+        if (at < n && vs_id_cmp(&ids[at], &list.after.chunk) > 0)
+            list.after = (struct frag_key){ .chunk = ids[at] };
     }
-    return 0;
+    if (r == 0)
+        r = delete_by(meta, store, keys, doomed, regs, n);
+    return r == 0 && count < 0 ? count : r;
 }
 
 int collect_remove(const struct collect_env *env, const struct vs_id *ids, uint32_t n, bool *gone)
 {
     VS_AUTO_FREE struct meta_reg *regs = calloc(COLLECT_PAGE, sizeof(*regs));
-    VS_AUTO_FREE struct frag_key *keys = calloc(COLLECT_PAGE, sizeof(*keys));
+    VS_AUTO_FREE struct frag_key *keys = calloc(2, COLLECT_PAGE * sizeof(*keys));
     int r;
 
     if (regs == NULL || keys == NULL)

@@ -15,6 +15,7 @@
 #include "meta/model/tail_record.h"
 #include "meta/names/read_section.h"
 #include "node/store/frag_digest.h"
+#include "node/store/store_call.h"
 #include <string.h>
 
 /* The state of one chunk while it is healed. */
@@ -210,38 +211,24 @@ static int fragment_describe(struct healing *h, unsigned i, const struct place_f
 
 /* ---- writing the new fragments ---- */
 
-struct put_wait {
-    struct store_put put;
-    struct waiter waiter;
-    bool is_sent;
-};
-
-static void put_done(struct store_put *p)
-{
-    waiter_wake(&vs_container_of(p, struct put_wait, put)->waiter);
-}
-
-static void fragment_send(struct healing *h, unsigned i, struct put_wait *w)
+static void fragment_send(struct healing *h, unsigned i, struct store_call *w)
 {
     const struct heal_store_now *n = heal_stores_find(h->env->now, h->plan.frag[i].to);
 
-    w->waiter = (struct waiter)WAITER_INIT;
     w->put = (struct store_put){ .key = { h->id, (uint8_t)i, h->now.frag[i].generation },
                                  .note = &h->note,
                                  .data = fragment_bytes(h, i),
                                  .bytes = h->frag_bytes,
-                                 .done = put_done,
                                  .status = -VS_EDOWN };
     memcpy(w->put.sha256, h->now.frag[i].sha256, sizeof(w->put.sha256));
-    w->is_sent = n != NULL && n->store != NULL;
-    if (w->is_sent)
-        chunk_store_put(n->store, &w->put);
+    if (n != NULL && n->store != NULL)
+        store_call_put(w, n->store);
 }
 
 /* Write all fragments of the plan. Returns 0 when all of them are durable. */
 static int fragments_write(struct healing *h)
 {
-    VS_AUTO_FREE struct put_wait *waits = calloc(h->count, sizeof(*waits));
+    VS_AUTO_FREE struct store_call *waits = calloc(h->count, sizeof(*waits));
     const struct place_frag *copy = NULL;
     bool is_copy;
     int r = waits != NULL ? 0 : -ENOMEM;
@@ -261,8 +248,7 @@ static int fragments_write(struct healing *h)
     for (unsigned i = 0; i < h->count; i++) {
         if (h->plan.frag[i].step == HEAL_STAY)
             continue;
-        if (waits[i].is_sent)
-            waiter_wait(&waits[i].waiter);
+        store_call_wait(&waits[i]);
         if (waits[i].put.status == 0 && waits[i].put.table_crc != h->now.frag[i].table_crc)
             waits[i].put.status = -VS_ECORRUPT;
         if (waits[i].put.status < 0 && r == 0)

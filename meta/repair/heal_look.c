@@ -3,30 +3,14 @@
  * All stores are asked at the same time. Failure: a store that does not answer counts as away. */
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "meta/repair/heal_chunk.h"
+#include "node/store/store_call.h"
 #include <string.h>
 
 struct look_at {
-    struct store_stat stat;
-    struct waiter waiter;
+    struct store_call call;
     struct chunk_store *store; /* the store that was asked; NULL if none was */
 };
-
-struct get_wait {
-    struct store_get get;
-    struct waiter waiter;
-};
-
-static void stat_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct look_at, stat)->waiter);
-}
-
-static void get_done(struct store_get *g)
-{
-    waiter_wake(&vs_container_of(g, struct get_wait, get)->waiter);
-}
 
 static enum heal_frag state_without_answer(const struct heal_store_now *n)
 {
@@ -52,15 +36,12 @@ int heal_fragment_read(const struct heal_env *env, struct chunk_store *store,
                        uint8_t **ret)
 {
     uint8_t *bytes = malloc(frag_bytes);
-    struct get_wait w = {
-        .get = { .key = *key, .bytes = frag_bytes, .dst = bytes, .done = get_done },
-        .waiter = WAITER_INIT,
-    };
+    struct store_call w = { .get = { .key = *key, .bytes = frag_bytes, .dst = bytes } };
 
     if (bytes == NULL)
         return -ENOMEM;
-    chunk_store_get(store, &w.get);
-    waiter_wait(&w.waiter);
+    store_call_get(&w, store);
+    store_call_wait(&w);
     if (w.get.status == 0)
         atomic_fetch_add(&env->fetch->stats.bytes, w.get.got_bytes);
     if (w.get.status == 0)
@@ -78,7 +59,7 @@ static int verify(const struct heal_env *env, const struct look_at *at, const st
 {
     VS_AUTO_FREE uint8_t *bytes = NULL;
 
-    return heal_fragment_read(env, at->store, &at->stat.key, f, frag_bytes, &bytes);
+    return heal_fragment_read(env, at->store, &at->call.stat.key, f, frag_bytes, &bytes);
 }
 
 int heal_chunk_look(const struct heal_env *env, const struct vs_id *id, const struct place_value *v,
@@ -96,15 +77,13 @@ int heal_chunk_look(const struct heal_env *env, const struct vs_id *id, const st
     for (unsigned i = 0; i < count; i++) {
         const struct heal_store_now *n = heal_stores_find(env->now, v->frag[i].node);
 
-        at[i].waiter = (struct waiter)WAITER_INIT;
         /* A store that finds its own damage lists it from then on. */
-        at[i].stat = (struct store_stat){ .key = { *id, (uint8_t)i, v->frag[i].generation },
-                                          .verify = is_suspect,
-                                          .done = stat_done };
+        at[i].call.stat = (struct store_stat){ .key = { *id, (uint8_t)i, v->frag[i].generation },
+                                               .verify = is_suspect };
         if (n != NULL && (n->state == HEAL_STORE_UP || n->state == HEAL_STORE_LEAVING))
             at[i].store = n->store;
         if (at[i].store != NULL)
-            chunk_store_stat(at[i].store, &at[i].stat);
+            store_call_stat(&at[i].call, at[i].store);
     }
     for (unsigned i = 0; i < count; i++) {
         const struct heal_store_now *n = heal_stores_find(env->now, v->frag[i].node);
@@ -112,10 +91,10 @@ int heal_chunk_look(const struct heal_env *env, const struct vs_id *id, const st
         state[i] = state_without_answer(n);
         if (at[i].store == NULL)
             continue;
-        waiter_wait(&at[i].waiter);
-        state[i] = state_of_answer(n, &at[i].stat, &v->frag[i], frag_bytes);
-        if (at[i].stat.status == 0 && at[i].stat.note.inode != 0)
-            *ret_note = at[i].stat.note;
+        store_call_wait(&at[i].call);
+        state[i] = state_of_answer(n, &at[i].call.stat, &v->frag[i], frag_bytes);
+        if (at[i].call.stat.status == 0 && at[i].call.stat.note.inode != 0)
+            *ret_note = at[i].call.stat.note;
     }
     for (unsigned i = 0; is_suspect && i < count && r != -ENOMEM; i++) {
         if (state[i] != HEAL_FRAG_THERE && state[i] != HEAL_FRAG_LEAVING)

@@ -2,8 +2,8 @@
 #include "meta/repair/heal_segment.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "meta/inventory/step.h"
+#include "node/store/store_call.h"
 #include <string.h>
 
 #define COPIES_SAFE 3
@@ -113,30 +113,6 @@ bool heal_segment_is_due(const struct heal_stores *now, const struct node_set *h
 
 /* ---- one store ---- */
 
-struct segment_io {
-    union {
-        struct store_stat stat;
-        struct store_get get;
-        struct store_put put;
-    };
-    struct waiter waiter;
-};
-
-static void stat_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct segment_io, stat)->waiter);
-}
-
-static void get_done(struct store_get *g)
-{
-    waiter_wake(&vs_container_of(g, struct segment_io, get)->waiter);
-}
-
-static void put_done(struct store_put *p)
-{
-    waiter_wake(&vs_container_of(p, struct segment_io, put)->waiter);
-}
-
 /* Find the copies: each store is asked for the keys that it lists of this segment. Returns the
  * error of a store that is being emptied, which may still have one; `ret` is valid even then. */
 static int copies_find(const struct heal_env *env, const struct vs_id *id, struct copies *ret)
@@ -178,32 +154,27 @@ struct segment_bytes {
 static int copy_read(struct chunk_store *store, const struct frag_key *key,
                      struct segment_bytes *ret)
 {
-    VS_AUTO_FREE struct segment_io *io = calloc(1, sizeof(*io));
+    struct store_call io = { .stat = { .key = *key } };
     uint32_t table_crc;
     int r;
 
-    if (io == NULL)
-        return -ENOMEM;
-    io->waiter = (struct waiter)WAITER_INIT;
-    io->stat = (struct store_stat){ .key = *key, .done = stat_done };
-    chunk_store_stat(store, &io->stat);
-    waiter_wait(&io->waiter);
-    if (io->stat.status < 0)
-        return io->stat.status;
-    ret->note = io->stat.note;
+    store_call_stat(&io, store);
+    store_call_wait(&io);
+    if (io.stat.status < 0)
+        return io.stat.status;
+    ret->note = io.stat.note;
     /* It may have been written while there were fewer stores, for fewer copies. */
     ret->note.red = (struct vs_redundancy){ VS_RED_REPLICATE, 1, HEAL_SEGMENT_COPIES - 1 };
-    ret->len = io->stat.payload_bytes;
-    table_crc = io->stat.table_crc;
-    memcpy(ret->sha256, io->stat.sha256, sizeof(ret->sha256));
+    ret->len = io.stat.payload_bytes;
+    table_crc = io.stat.table_crc;
+    memcpy(ret->sha256, io.stat.sha256, sizeof(ret->sha256));
     ret->data = malloc(ret->len + 1);
     if (ret->data == NULL)
         return -ENOMEM;
-    io->get =
-        (struct store_get){ .key = *key, .bytes = ret->len, .dst = ret->data, .done = get_done };
-    chunk_store_get(store, &io->get);
-    waiter_wait(&io->waiter);
-    r = io->get.status < 0 ? io->get.status : frag_verify(&io->get, table_crc, ret->len);
+    io.get = (struct store_get){ .key = *key, .bytes = ret->len, .dst = ret->data };
+    store_call_get(&io, store);
+    store_call_wait(&io);
+    r = io.get.status < 0 ? io.get.status : frag_verify(&io.get, table_crc, ret->len);
     if (r < 0) {
         free(ret->data);
         ret->data = NULL;
@@ -214,20 +185,14 @@ static int copy_read(struct chunk_store *store, const struct frag_key *key,
 static int copy_write(struct chunk_store *store, const struct frag_key *key,
                       const struct segment_bytes *bytes)
 {
-    VS_AUTO_FREE struct segment_io *io = calloc(1, sizeof(*io));
+    struct store_call io = {
+        .put = { .key = *key, .note = &bytes->note, .data = bytes->data, .bytes = bytes->len }
+    };
 
-    if (io == NULL)
-        return -ENOMEM;
-    io->waiter = (struct waiter)WAITER_INIT;
-    io->put = (struct store_put){ .key = *key,
-                                  .note = &bytes->note,
-                                  .data = bytes->data,
-                                  .bytes = bytes->len,
-                                  .done = put_done };
-    memcpy(io->put.sha256, bytes->sha256, sizeof(io->put.sha256));
-    chunk_store_put(store, &io->put);
-    waiter_wait(&io->waiter);
-    return io->put.status;
+    memcpy(io.put.sha256, bytes->sha256, sizeof(io.put.sha256));
+    store_call_put(&io, store);
+    store_call_wait(&io);
+    return io.put.status;
 }
 
 /* ---- all stores ---- */

@@ -6,56 +6,26 @@
 #include "node/disk/scan_store.h"
 
 #include "common/base/err.h"
-#include "common/os/waiter.h"
+#include "node/store/store_call.h"
 
 #include <string.h>
 
 #define PAGE_KEYS 1000u
 
-struct scan_list {
-    struct store_list list;
-    struct waiter waiter;
-};
-
-struct scan_stat {
-    struct store_stat stat;
-    struct waiter waiter;
-};
-
-struct scan_get {
-    struct store_get get;
-    struct waiter waiter;
-};
-
-static void list_done(struct store_list *l)
-{
-    waiter_wake(&vs_container_of(l, struct scan_list, list)->waiter);
-}
-
-static void stat_done(struct store_stat *st)
-{
-    waiter_wake(&vs_container_of(st, struct scan_stat, stat)->waiter);
-}
-
-static void get_done(struct store_get *g)
-{
-    waiter_wake(&vs_container_of(g, struct scan_get, get)->waiter);
-}
-
 /* ---- headers ---- */
 
-static void header_ask(const struct sb_scan *s, const struct sb_scan_frag *f, struct scan_stat *ret)
+static void header_ask(const struct sb_scan *s, const struct sb_scan_frag *f,
+                       struct store_call *ret)
 {
-    *ret =
-        (struct scan_stat){ .stat = { .key = f->key, .done = stat_done }, .waiter = WAITER_INIT };
-    chunk_store_stat(s->store, &ret->stat);
+    *ret = (struct store_call){ .stat = { .key = f->key } };
+    store_call_stat(ret, s->store);
 }
 
-static int header_take(struct scan_stat *asked, struct sb_scan_frag *f, struct sb_scan_header *h)
+static int header_take(struct store_call *asked, struct sb_scan_frag *f, struct sb_scan_header *h)
 {
     const struct store_stat *st = &asked->stat;
 
-    waiter_wait(&asked->waiter);
+    store_call_wait(asked);
     /* -ENOENT: it was deleted since it was listed. */
     if (st->status == -ENOENT || st->status == -VS_ECORRUPT) {
         *f = (struct sb_scan_frag){ .key = f->key, .state = SB_SCAN_DAMAGED };
@@ -78,7 +48,7 @@ static int header_take(struct scan_stat *asked, struct sb_scan_frag *f, struct s
 int sb_scan_read_header(const struct sb_scan *s, struct sb_scan_frag *f,
                         struct sb_scan_header *memory)
 {
-    struct scan_stat asked;
+    struct store_call asked;
 
     header_ask(s, f, &asked);
     return header_take(&asked, f, memory);
@@ -88,7 +58,7 @@ int sb_scan_read_header(const struct sb_scan *s, struct sb_scan_frag *f,
 static int headers_read(struct sb_scan *s, uint64_t first, unsigned count)
 {
     struct sb_scan_header *headers = s->headers.items;
-    struct scan_stat asked[SB_SCAN_ASKED];
+    struct store_call asked[SB_SCAN_ASKED];
     int r = 0;
 
     for (unsigned i = 0; i < count; i++)
@@ -130,16 +100,13 @@ static int list_all(struct sb_scan *s, struct sb_scan_progress *progress, bool *
 {
     struct frag_key keys[PAGE_KEYS];
     uint32_t sizes[PAGE_KEYS];
-    struct scan_list page = {
-        .list = { .keys = keys, .sizes = sizes, .keys_max = PAGE_KEYS, .done = list_done },
-        .waiter = WAITER_INIT,
-    };
+    struct store_call page = { .list = { .keys = keys, .sizes = sizes, .keys_max = PAGE_KEYS } };
     int r;
 
     do {
         memset(sizes, 0, sizeof(sizes));
-        chunk_store_list(s->store, &page.list);
-        waiter_wait(&page.waiter);
+        store_call_list(&page, s->store);
+        store_call_wait(&page);
         r = page.list.status;
         if (r == 0 && page.list.keys_count > 0)
             r = sb_scan_reserve(s, page.list.keys_count);
@@ -179,13 +146,10 @@ int sb_scan_store(struct sb_scan *ret, struct chunk_store *store, bool reads_hea
 
 int sb_scan_fetch(struct chunk_store *store, const struct sb_scan_frag *f, void *dst)
 {
-    struct scan_get g = {
-        .get = { .key = f->key, .bytes = f->payload_bytes, .dst = dst, .done = get_done },
-        .waiter = WAITER_INIT
-    };
+    struct store_call g = { .get = { .key = f->key, .bytes = f->payload_bytes, .dst = dst } };
 
-    chunk_store_get(store, &g.get);
-    waiter_wait(&g.waiter);
+    store_call_get(&g, store);
+    store_call_wait(&g);
     if (g.get.status < 0)
         return g.get.status;
     return frag_verify(&g.get,

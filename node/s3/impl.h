@@ -147,10 +147,9 @@ void s3_damaged_set(struct s3_store *s, const struct frag_key *key, bool is_dama
 
 /* ---- node/s3/survey.c: keeps `known` up to date ---- */
 
-/* Remember the result of a put or delete. */
+/* Remember the result of a put or delete, and that a put has created a version. */
 void s3_survey_put(struct s3_store *s, const struct store_put *p);
 void s3_survey_deleted(struct s3_store *s, const struct store_del *d);
-/* Remember that a put has created a version. */
 void s3_survey_versioned(struct s3_store *s);
 /* Remember what a finished read has found. */
 void s3_survey_read(const struct s3_read *r);
@@ -160,8 +159,9 @@ void s3_survey_listed(const struct s3_walk *w, const struct frag_key *key, uint6
 void s3_survey_if_due(struct s3_store *s);
 /* List the whole store after the next look, however recent the last listing is. */
 void s3_survey_hurry_locked(struct s3_store *s);
-/* Say whether `known` has all objects. The caller holds s->lock. */
+/* Say whether `known` has all objects; and whether no put or delete since has ended in doubt. */
 bool s3_survey_is_done_locked(const struct s3_store *s);
+bool s3_survey_is_sure_locked(const struct s3_store *s);
 /* Fill in what the store holds. The caller holds s->lock. */
 void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret);
 

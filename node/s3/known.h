@@ -3,7 +3,7 @@
  * Reports for people are made from this, since a listing is slow and costs money. Every answer adds
  * to it: that of a put, a delete, a read, and each page of a listing. Answers arrive in any order,
  * so each fact has a time at which it was true, and an older fact never replaces a newer one.
- * Nothing is repaired or removed because of what stands here. 11 to 15 bytes for each object.
+ * It never decides that something is repaired or removed. 11 to 15 bytes for each object.
  *
  * Pure; allocates. Times are monotonic and not negative. No lock: the owner serialises calls. */
 #ifndef VS_NODE_S3_KNOWN_H

@@ -200,13 +200,14 @@ static void list_damaged(struct s3_store *s, struct store_list *l)
     pthread_mutex_unlock(&s->lock);
 }
 
-/* False: the store has not been listed yet. */
+/* False: its memory is not good enough for this request. */
 static bool list_from_memory(struct s3_store *s, struct store_list *l)
 {
     struct frag_key key = l->after;
     VS_LOCK_SCOPE(&s->lock);
 
-    if (!s3_survey_is_done_locked(s))
+    if (!(l->from_memory && s3_survey_is_done_locked(s)) &&
+        !(l->is_own_enough && s3_survey_is_sure_locked(s)))
         return false;
     s->is_survey_wanted = true;
     while (l->keys_count < l->keys_max && s3_known_next(&s->known, &key))
@@ -225,7 +226,7 @@ void s3_store_list(struct chunk_store *base, struct store_list *l)
     l->status = 0;
     if (l->damaged_only) {
         list_damaged(s, l);
-    } else if (l->keys_max > 0 && !(l->from_memory && list_from_memory(s, l))) {
+    } else if (l->keys_max > 0 && !list_from_memory(s, l)) {
         o = s3_call_new(s, sizeof(*o));
         l->status = -EAGAIN;
     }

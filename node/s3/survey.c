@@ -205,14 +205,17 @@ bool s3_survey_is_done_locked(const struct s3_store *s)
     return s->survey_began_ns != 0 && !s->known.is_incomplete;
 }
 
+bool s3_survey_is_sure_locked(const struct s3_store *s)
+{
+    return s3_survey_is_done_locked(s) && s->survey_began_ns > s->unsure_ns;
+}
+
 void s3_survey_health_locked(const struct s3_store *s, struct store_health *ret)
 {
-    bool is_sure = s3_survey_is_done_locked(s) && s->survey_began_ns > s->unsure_ns;
-
     ret->is_unlisted = !s3_survey_is_done_locked(s);
     ret->is_listing = ret->is_unlisted && s->is_surveying;
     /* 0 only if that is sure: an empty store may be removed. */
-    ret->fragments = s->known.objects > 0 || is_sure ? s->known.objects : 1;
+    ret->fragments = s->known.objects > 0 || s3_survey_is_sure_locked(s) ? s->known.objects : 1;
     ret->payload_bytes = s->known.bytes;
     ret->keeps_versions = s->is_versioned && !s->expires_versions;
 }

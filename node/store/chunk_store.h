@@ -53,7 +53,7 @@ struct store_put {
      * on another machine checks the bytes by it, for a twentieth of the cost of a SHA-256. */
     const uint32_t *known_crc;
     const char *ticket; /* signed permission for a node that wants one; valid as known_crc */
-    bool is_metadata;   /* of its snapshot or log, which may use the reserve of a disk */
+    bool is_metadata;   /* its snapshot, log or a segment copy, which may use a disk's reserve */
     store_put_fn *done;
     int status;         /* result: 0 or a negative code */
     uint32_t table_crc; /* result: frag_table_crc() of the stored CRC table */
@@ -117,15 +117,15 @@ struct store_stat {
 struct store_list {
     struct frag_key after;
     struct frag_key *keys; /* memory for `keys_max` keys, the caller's until `done` has run */
-    /* NULL, or zeroed memory for `keys_max` lengths of payloads. Those that the store does not know
-     * stay 0. */
-    uint32_t *sizes;
+    uint32_t *sizes; /* NULL, or zeroed memory for as many payload lengths; unknown ones stay 0 */
     uint32_t keys_max;
     bool damaged_only; /* only fragments of which the store knows that they are damaged */
     bool intact_only;  /* only the others */
     /* Somebody waits for a report: a bucket may answer by what it has seen last, and so miss what
      * others have removed there since. */
     bool from_memory;
+    /* Only this store's puts matter: a bucket may answer from memory if none has ended in doubt. */
+    bool is_own_enough;
     store_list_fn *done;
     int status;          /* result: 0 or a negative code */
     uint32_t keys_count; /* result: number of keys; less than `keys_max` on the last page */

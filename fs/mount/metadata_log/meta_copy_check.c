@@ -2,12 +2,12 @@
 #include "fs/mount/metadata_log/meta_copy_check.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "fs/mount/read/content.h"
 #include "ingest/put/segment_copy.h"
 #include "meta/client/sums_read.h"
 #include "meta/inventory/census_keeper.h"
 #include "meta/inventory/store_domains.h"
+#include "node/store/store_call.h"
 
 /* ---- lost chunks ---- */
 
@@ -35,14 +35,20 @@ static bool has_all_fragments(struct store_set *stores, const struct chunk_sums 
     return sums->is_complete;
 }
 
-int meta_copy_count_lost(struct vsfs *fs, uint64_t *ret)
+bool meta_copy_may_lack_fragments(struct vsfs *fs)
 {
     VS_AUTO_FREE struct chunk_sums *sums = NULL;
+
+    return meta_sums_read(fs->meta, 0, &sums) < 0 || !has_all_fragments(&fs->stores, sums);
+}
+
+int meta_copy_count_lost(struct vsfs *fs, uint64_t *ret)
+{
     struct census_report report;
-    int r = meta_sums_read(fs->meta, 0, &sums);
+    int r;
 
     /* A census may start a survey of all chunks, which a sound library should not pay for. */
-    if (r == 0 && has_all_fragments(&fs->stores, sums)) {
+    if (!meta_copy_may_lack_fragments(fs)) {
         *ret = 0;
         return 0;
     }
@@ -123,25 +129,14 @@ int meta_copy_is_misplaced(struct vsfs *fs)
 
 /* ---- segment copies ---- */
 
-struct copy_stat {
-    struct store_stat stat;
-    struct waiter waiter;
-};
-
-static void stat_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct copy_stat, stat)->waiter);
-}
-
 static int copy_verify(struct chunk_store *store, struct frag_key key)
 {
-    struct copy_stat s = { .stat = { .key = key, .verify = true, .done = stat_done },
-                           .waiter = WAITER_INIT };
+    struct store_call s = { .stat = { .key = key, .verify = true } };
 
     if (store == NULL)
         return -VS_EDOWN;
-    chunk_store_stat(store, &s.stat);
-    waiter_wait(&s.waiter);
+    store_call_stat(&s, store);
+    store_call_wait(&s);
     return s.stat.status;
 }
 

@@ -10,6 +10,8 @@
 
 #include "fs/mount/inode/vsfs.h"
 
+/* Compare only the numbers of fragments. A bucket that has not been listed counts as complete. */
+bool meta_copy_may_lack_fragments(struct vsfs *fs);
 /* Count the chunks of the library that cannot be read now. Log records belong to no file, so only a
  * walk over all registers could tell whether one of them is among these. */
 int meta_copy_count_lost(struct vsfs *fs, uint64_t *ret);

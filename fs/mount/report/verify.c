@@ -4,23 +4,13 @@
 #include "fs/mount/report/verify.h"
 #include "common/base/cleanup.h"
 #include "common/base/err.h"
-#include "common/os/waiter.h"
 #include "fs/mount/metadata_log/meta_copy_check.h"
 #include "fs/mount/read/content.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/safe.h"
 #include "fs/mount/tree/file_info.h"
+#include "node/store/store_call.h"
 #include <string.h>
-
-struct verify_frag {
-    struct store_stat stat;
-    struct waiter waiter;
-};
-
-static void frag_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct verify_frag, stat)->waiter);
-}
 
 /* A reader that finds a wrong fragment adds it to the same list, which the repair takes first. */
 static bool frag_judge(struct vsfs *fs, const struct store_stat *stat, const struct place_value *v,
@@ -46,24 +36,20 @@ static bool frag_judge(struct vsfs *fs, const struct store_stat *stat, const str
 static unsigned fragments_verify(struct vsfs *fs, const struct vs_id *id,
                                  const struct place_value *v, struct verify_result *ret)
 {
-    struct verify_frag frag[VS_EC_N_MAX];
+    struct store_call frag[VS_EC_N_MAX];
     unsigned count = (unsigned)v->red.k + v->red.m, intact = 0;
 
     for (unsigned i = 0; i < count; i++) {
         struct chunk_store *store = store_set_get(&fs->stores, v->frag[i].node);
 
-        frag[i].waiter = (struct waiter)WAITER_INIT;
-        frag[i].stat = (struct store_stat){ .key = { *id, (uint8_t)i, v->frag[i].generation },
-                                            .verify = true,
-                                            .done = frag_done,
-                                            .status = -VS_EDOWN };
+        frag[i] = (struct store_call){ .stat = { .key = { *id, (uint8_t)i, v->frag[i].generation },
+                                                 .verify = true,
+                                                 .status = -VS_EDOWN } };
         if (store != NULL && place_frag_has_checksums(&v->frag[i]))
-            chunk_store_stat(store, &frag[i].stat);
-        else
-            waiter_wake(&frag[i].waiter);
+            store_call_stat(&frag[i], store);
     }
     for (unsigned i = 0; i < count; i++) {
-        waiter_wait(&frag[i].waiter);
+        store_call_wait(&frag[i]);
         intact += frag_judge(fs, &frag[i].stat, v, ret);
     }
     return intact;

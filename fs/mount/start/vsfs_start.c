@@ -17,6 +17,7 @@
 #include "fs/mount/jobs/store_watch.h"
 #include "fs/mount/jobs/view_report.h"
 #include "fs/mount/metadata_log/meta_copy.h"
+#include "fs/mount/metadata_log/meta_copy_check.h"
 #include "fs/mount/peers/mount_id.h"
 #include "fs/mount/peers/mount_lease.h"
 #include "fs/mount/read/read_ahead.h"
@@ -96,7 +97,6 @@ static int vsfs_start_paths(struct vsfs *fs, char why[VS_WHY_BYTES])
                                     .budget_bytes = vsfs_write_bytes(fs),
                                     .mount = fs->mount,
                                     .missed = &fs->missed,
-                                    .needs_segment_copy = fs->opt.is_backup,
                                     .key = fs->key,
                                     .awaits_space = trash_keeper_awaits_space,
                                     .awaits_space_arg = fs,
@@ -302,6 +302,8 @@ static void vsfs_mark(struct vsfs *fs, struct clean_mark *ret)
     const struct node_set unaudited = collect_unaudited(fs->collect);
 
     *ret = (struct clean_mark){ .audited_s = fs->audited_s };
+    if (fs->opt.is_backup && meta_copy_may_lack_fragments(fs))
+        return; /* The next run must list its bucket, to copy again what is missing. */
     for (unsigned i = 0; i < fs->stores.count; i++) {
         struct store_health h;
 

@@ -124,7 +124,8 @@ static int commit_manifest(struct commit *c)
                                            .chunks = c->chunks,
                                            .chunk_count = c->chunk_count,
                                            .sha = c->sha,
-                                           .about = &about };
+                                           .about = &about,
+                                           .is_rescue = c->is_rescue };
     if (c->w->base != NULL && c->w->base->kind == NS_CONTENT_CHUNKS) {
         c->manifest.base = &c->w->base->head;
         c->manifest.base_chunks = c->w->base_chunks;

@@ -51,6 +51,7 @@ struct commit {
     struct repack *repack;
     /* A partial commit (fs/mount/write/partial.c) pauses the tail instead of flushing it. */
     bool is_partial, is_paused;
+    bool is_rescue;      /* The writer gets an error, and this keeps what was stored before. */
     bool has_only_added; /* the new value of that field of the write state */
     uint64_t seal_ns;    /* the same */
     bool keeps_tail;     /* whether the tail continues after the commit */

@@ -362,6 +362,7 @@ static int keep_commit(struct vsfs *fs, struct inode *i, struct wfile *w, bool i
                         .how = WFILE_FSYNC,
                         .size = w->size,
                         .is_partial = true,
+                        .is_rescue = true,
                         .ignores_staged = ignores_staged };
     bool is_cut;
     int r;

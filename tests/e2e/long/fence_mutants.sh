@@ -51,7 +51,7 @@ mutant inodes meta/names/rule_fence.c 'at_least(state->next_ino, first + NS_INO_
 mutant log fs/mount/metadata_log/meta_tail.c 'upload_session_set_single_ids(next);' '' old_metadata
 
 # 3. Nothing is written or deleted before the check, and rejected metadata reserves nothing.
-mutant gate meta/fence/id_fence.c '!id_fence_is_checked(store, &health) && !f->is_unsupported' 'false' test_id_fence
+mutant gate meta/fence/id_fence.c 'if (!id_fence_is_checked(store, &health))' 'if (false)' test_id_fence
 mutant reserve meta/names/apply.c 'else if (fence_forbids(tx, e))' 'else if (false)' test_id_fence
 mutant witness meta/fence/id_fence_round.c 'has_snapshot = r == 0;' '' old_metadata
 mutant drill fs/mount/metadata_log/meta_copy.c 't->is_ours && id_fence_is_open(m->fs->fence)' 't->is_ours' drill_takeover

@@ -169,6 +169,25 @@ static void one_listing_is_enough_to_know_the_objects(void **state)
     assert_int_equal(health(f).fragments, 1);
 }
 
+static void own_objects_are_listed_from_memory_until_a_put_ends_in_doubt(void **state)
+{
+    struct fixture *f = *state;
+    struct frag_key keys[8];
+    struct store_list list = { .keys = keys, .keys_max = 8, .is_own_enough = true };
+    unsigned listings;
+
+    wait_for_count(f, 0);
+    assert_int_equal(put(f, 1), 0);
+    listings = s3_rig_count(&f->s3, "LIST");
+    assert_int_equal(sync_list_of(&f->ss, &list), 0);
+    assert_int_equal(list.keys_count, 1);
+    assert_int_equal(s3_rig_count(&f->s3, "LIST"), listings);
+    s3_rig_faults(&f->s3, "{\"full\":true}");
+    assert_int_equal(put(f, 2), -ENOSPC);
+    assert_int_equal(sync_list_of(&f->ss, &list), 0);
+    assert_true(s3_rig_count(&f->s3, "LIST") > listings);
+}
+
 static void what_others_remove_is_found_in_the_background(void **state)
 {
     struct fixture *f = *state;
@@ -434,6 +453,7 @@ int main(void)
         RULE(what_was_acknowledged_survives_a_kill_of_the_server),
         RULE(a_silent_server_may_return_for_as_long_as_a_put_is_sent_again),
         RULE(one_listing_is_enough_to_know_the_objects),
+        RULE(own_objects_are_listed_from_memory_until_a_put_ends_in_doubt),
         RULE(what_others_remove_is_found_in_the_background),
         RULE(without_conditional_puts_other_content_is_refused_too),
         RULE(the_sentence_says_what_is_wrong),

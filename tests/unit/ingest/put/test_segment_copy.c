@@ -128,21 +128,6 @@ static void two_stores_that_do_not_answer_hold_nobody_up(void **state)
     store_stall_hold(x->rig.stall[4], false);
 }
 
-static void stores_that_refuse_do_not_fail_the_manifest(void **state)
-{
-    struct fixture *x = *state;
-    struct manifest_write w;
-
-    for (unsigned n = 0; n < STORES; n++)
-        store_stall_fail(x->rig.stall[n], -ENOSPC);
-    w = write_now(x);
-    write_close(&w);
-    for (unsigned n = 0; n < STORES; n++)
-        store_stall_health(x->rig.stall[n], STORE_DOWN, -1);
-    w = write_now(x);
-    write_close(&w);
-}
-
 static int write_status(struct fixture *x)
 {
     struct manifest_write w = {
@@ -155,11 +140,10 @@ static int write_status(struct fixture *x)
     return r;
 }
 
-static void a_backup_needs_one_copy(void **state)
+static void a_file_needs_one_copy(void **state)
 {
     struct fixture *x = *state;
 
-    x->rig.env->needs_segment_copy = true;
     for (unsigned full = 1; full <= STORES; full++) {
         store_stall_fail(x->rig.stall[full - 1], -ENOSPC);
         assert_int_equal(write_status(x), full < STORES ? 0 : -ENOSPC);
@@ -249,9 +233,7 @@ int main(void)
                                         teardown),
         cmocka_unit_test_setup_teardown(in_an_encrypted_store_the_key_is_needed_for_that, setup,
                                         teardown),
-        cmocka_unit_test_setup_teardown(stores_that_refuse_do_not_fail_the_manifest, setup,
-                                        teardown),
-        cmocka_unit_test_setup_teardown(a_backup_needs_one_copy, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_file_needs_one_copy, setup, teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_needs_copies_as_safe_as_its_chunks, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_fails_if_stores_go_down_after_its_chunks, setup,

@@ -64,6 +64,25 @@ static void fragments_of_every_generation_go_with_their_chunk(void **state)
     assert_int_equal(crig_reg_state(f, &other), PLACE_LIVE);
 }
 
+static void more_fragments_than_one_batch_of_deletes_go(void **state)
+{
+    enum { CHUNKS = 200, GENERATIONS = 3 };
+    struct collect_rig *f = *state;
+    struct vs_id ids[CHUNKS];
+
+    crig_open_session(f, CHUNKS);
+    for (unsigned n = 0; n < CHUNKS; n++) {
+        ids[n] = crig_fresh(f, VS_ID_CHUNK);
+        for (unsigned generation = 1; generation <= GENERATIONS; generation++)
+            crig_put_frag(f, 3, &ids[n], 0, generation);
+    }
+    crig_abort_session(f);
+    crig_drain(f);
+    for (unsigned n = 0; n < CHUNKS; n++)
+        for (unsigned generation = 1; generation <= GENERATIONS; generation++)
+            assert_false(crig_has_frag(f, 3, &ids[n], 0, generation));
+}
+
 static void a_removed_file_goes_with_all_its_chunks(void **state)
 {
     struct collect_rig *f = *state;
@@ -354,6 +373,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(an_aborted_session_leaves_tombs_and_no_fragments),
         TEST(fragments_of_every_generation_go_with_their_chunk),
+        TEST(more_fragments_than_one_batch_of_deletes_go),
         TEST(a_removed_file_goes_with_all_its_chunks),
         TEST(a_segment_that_goes_alone_leaves_its_chunks),
         TEST(a_segment_that_cannot_be_read_stays),
