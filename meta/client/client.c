@@ -19,7 +19,7 @@ static void meta_check_read(const struct meta_req *r)
 {
     if (r->op == META_LOOKUP || r->op == META_GETXATTR)
         VS_ASSERT(r->name != NULL);
-    if (r->op == META_READDIR)
+    if (r->op == META_READDIR || r->op == META_READDIR_XATTRS)
         VS_ASSERT(r->dirents != NULL && r->dirents_max > 0);
     if (r->op == META_NODES)
         VS_ASSERT(r->nodes != NULL || r->nodes_max == 0);

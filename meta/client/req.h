@@ -11,9 +11,10 @@
 #include "meta/model/meta_scan.h"
 #include "meta/model/types.h"
 
-#define META_REGISTER_BATCH_MAX  1024
-#define META_LIST_MAX            1024
-#define META_CHANGES_WAIT_MS_MAX 5000
+#define META_REGISTER_BATCH_MAX    1024
+#define META_LIST_MAX              1024
+#define META_PAGE_XATTRS_BYTES_MAX (4u << 20)
+#define META_CHANGES_WAIT_MS_MAX   5000
 
 /* Each comment has the fields of struct meta_req that the operation reads, then "->" and those that
  * it fills in. */
@@ -60,8 +61,11 @@ enum meta_op {
     /* like META_ENTRIES, but `bytes` has the effects (meta/model/tail_record.h) of the slots that
      * have one */
     META_EFFECTS,
+    /* like META_READDIR `with_attr`, and -> bytes: the extended attributes of the page, ascending
+     * by inode, each as inode u64, name blob, value blob. Inodes that do not fit are left out. */
+    META_READDIR_XATTRS,
 };
-#define META_OPS (META_EFFECTS + 1)
+#define META_OPS (META_READDIR_XATTRS + 1)
 
 struct meta_reg {
     struct vs_id id;

@@ -18,6 +18,8 @@
 
 #define RECENT_MAX        256
 #define RECENT_EVENTS_MAX 4
+#define TAIL_RECORDS_MAX  64
+#define TAIL_EVENTS_MAX   ((size_t)2 * TAIL_RECORDS_MAX)
 
 /* Send the request that `w` has written, and free that. */
 static int request_send(struct meta_client *meta, struct vs_wr *w, struct vs_buf *ret)
@@ -206,15 +208,23 @@ struct recent {
     struct trash_event events[RECENT_EVENTS_MAX];
 };
 
+/* All events from a seq on, if they are few, as they are after the cut of `now`. */
+struct tail {
+    uint64_t state_number, from;
+    size_t count;
+    struct trash_event events[TAIL_EVENTS_MAX];
+};
+
 struct trash_index {
     struct meta_client *meta;
     uint64_t seed;        /* so that nobody can choose names with the same hash */
-    pthread_mutex_t lock; /* guards the rest; held while the state is read, so that they ascend */
+    pthread_mutex_t lock; /* guards the rest; held while the state or the tail is read */
     uint64_t indexed_end, end;
     struct trash_state state;
     uint64_t state_number; /* counts its changes; 0 before the first update */
     /* The kernel looks up each name of a path for each call, and `ls -l` makes three for a file. */
     struct recent recent[RECENT_MAX];
+    struct tail tail;
     /* The last cut that was found. Times are only corrected downwards, so it never moves back. */
     struct ns_time cut_time;
     uint64_t cut;
@@ -411,13 +421,13 @@ static bool event_matches(const struct event_search *q, const struct trash_event
     return e->links != 0 && e->dir == q->ino && (q->kind == TRASH_BY_DIR || e->name == q->name);
 }
 
-static int take_events(struct trash_scan *scan, const struct trash_record *t)
+/* 1: the search is over. */
+static int take_matching(const struct event_search *q, const struct trash_event *events,
+                         size_t count)
 {
-    const struct event_search *q = scan->arg;
     struct trash_events *to = q->found;
-    struct trash_event events[2];
 
-    for (size_t n = 0, count = trash_index_events(q->index, t, events); n < count; n++) {
+    for (size_t n = 0; n < count; n++) {
         if (!event_matches(q, &events[n]))
             continue;
         if (vs_array_room(to->v, to->count, to->cap) < 0)
@@ -427,6 +437,46 @@ static int take_events(struct trash_scan *scan, const struct trash_record *t)
             return 1;
     }
     return 0;
+}
+
+static int take_events(struct trash_scan *scan, const struct trash_record *t)
+{
+    const struct event_search *q = scan->arg;
+    struct trash_event events[2];
+
+    return take_matching(q, events, trash_index_events(q->index, t, events));
+}
+
+static int tail_add(struct trash_scan *scan, const struct trash_record *t)
+{
+    struct trash_index *x = scan->arg;
+
+    VS_ASSERT(x->tail.count + 2 <= TAIL_EVENTS_MAX);
+    x->tail.count += trash_index_events(x, t, x->tail.events + x->tail.count);
+    return 0;
+}
+
+/* 1: the search is answered; 0: too many records follow `from`. */
+static int search_tail(struct trash_index *x, const struct event_search *q, uint64_t from)
+{
+    struct trash_lookup l;
+    int r = 0;
+    VS_LOCK_SCOPE(&x->lock);
+
+    if (from == 0 || from > x->end || x->end - from > TAIL_RECORDS_MAX)
+        return 0;
+    if (x->tail.state_number != x->state_number || x->tail.from != from) {
+        lookup_begin(&l, x->meta, from, from, x->end);
+        l.needs_all = true;
+        x->tail.count = 0;
+        r = trash_lookup_visit(&l, tail_add, x);
+        trash_lookup_close(&l);
+        x->tail.state_number = x->state_number;
+        x->tail.from = r == 0 ? from : 0;
+    }
+    if (r == 0)
+        r = take_matching(q, x->tail.events, x->tail.count);
+    return r < 0 ? r : 1;
 }
 
 static bool recent_key_equal(const struct recent_key *a, const struct recent_key *b)
@@ -493,7 +543,9 @@ int trash_index_find(struct trash_index *x, enum trash_key_kind kind, uint64_t i
     l.wants_first = ret->wants_first;
     l.needs_all = from != 0;
     ret->count = 0;
-    r = recall_events(x, recent_slot(x, &q), &key, ret);
+    r = search_tail(x, &q, from);
+    if (r == 0)
+        r = recall_events(x, recent_slot(x, &q), &key, ret);
     if (r != 0)
         return r < 0 ? r : 0;
     r = trash_lookup_add(&l, prefix);

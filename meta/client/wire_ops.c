@@ -263,6 +263,12 @@ static void answer_bytes(struct meta_wire *x, struct meta_req *q)
     wire_buf(x, &q->bytes, META_WIRE_BLOB_BYTES_MAX);
 }
 
+static void answer_dirents_xattrs(struct meta_wire *x, struct meta_req *q)
+{
+    answer_dirents(x, q);
+    wire_buf(x, &q->bytes, META_PAGE_XATTRS_BYTES_MAX);
+}
+
 /* The answer to a failed request has the attributes, but no bytes. */
 static void answer_content(struct meta_wire *x, struct meta_req *q)
 {
@@ -411,6 +417,8 @@ const struct meta_wire_op meta_wire_ops[META_OPS] = {
     [META_ENTRIES]    = { "op=\"entries\"", ask_feed, answer_feed, TAIL_ENTRY_BYTES_MAX },
     [META_OPEN]       = { "op=\"open\"", ask_ino, answer_content, BLOB },
     [META_EFFECTS]    = { "op=\"effects\"", ask_feed, answer_feed, TAIL_ENTRY_BYTES_MAX },
+    [META_READDIR_XATTRS] = { "op=\"readdir_xattrs\"", ask_readdir, answer_dirents_xattrs,
+                          META_LIST_MAX * DIRENT_BYTES_MAX + META_PAGE_XATTRS_BYTES_MAX },
     /* clang-format on */
 };
 

@@ -70,7 +70,7 @@ static int read_dir(struct kv *kv, uint64_t ino, struct vs_buf *scratch, struct 
     return r < 0 ? r : S_ISDIR(ret->attr.mode) ? 0 : -ENOTDIR;
 }
 
-/* ---- lookup and getattr ---- */
+/* ---- lookup, getattr and readdir ---- */
 
 static int read_lookup(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
 {
@@ -116,77 +116,12 @@ static int read_getattr(struct kv *kv, struct meta_req *r, struct vs_buf *scratc
     return err;
 }
 
-/* ---- readdir ---- */
-
-static int readdir_item(void *arg, const uint8_t *key, size_t key_len, const uint8_t *value,
-                        size_t value_len)
-{
-    struct meta_req *r = arg;
-    struct ns_dirent *d = &r->dirents[r->dirents_count];
-    struct ns_item item;
-    int err;
-
-    if (key_len != 1 + 8 + 8)
-        return -VS_ECORRUPT;
-    err = ns_record_decode(NS_T_COOKIE, value, value_len, &item);
-    if (err < 0)
-        return err;
-    memset(&d->attr, 0, sizeof(d->attr));
-    d->cookie = ns_key_get_u64(key, 8);
-    d->attr.ino = item.ino;
-    d->attr.mode = item.type;
-    d->name_len = item.name_len;
-    memcpy(d->name, item.name, item.name_len);
-    r->dirents_count++;
-    return r->dirents_count == r->dirents_max ? 1 : 0;
-}
-
-/* Read the attributes after the scan. Entries that were removed since are left out. */
-static int readdir_attrs(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
-{
-    uint32_t kept = 0;
-    struct ns_inode i;
-    int err;
-
-    for (uint32_t n = 0; n < r->dirents_count; n++) {
-        err = read_inode(kv, r->dirents[n].attr.ino, scratch, &i);
-        if (err == -ENOENT || (err == 0 && i.attr.nlink == 0))
-            continue;
-        if (err < 0)
-            return err;
-        if (kept != n)
-            r->dirents[kept] = r->dirents[n];
-        r->dirents[kept++].attr = i.attr;
-    }
-    r->dirents_count = kept;
-    return 0;
-}
-
 static int read_readdir(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
 {
-    struct ns_key prefix = ns_key_u64(NS_T_COOKIE, r->ino), from, to;
-    uint64_t after = r->cookie;
     struct ns_inode dir;
-    int err;
+    const int err = read_dir(kv, r->ino, scratch, &dir);
 
-    err = read_dir(kv, r->ino, scratch, &dir);
-    if (err < 0)
-        return err;
-    to = ns_key_end(&prefix);
-    /* The loop continues if all entries of a page were removed since, because an empty page would
-     * mean the end of the directory. */
-    do {
-        r->dirents_count = 0;
-        if (r->dirents_max == 0 || after == UINT64_MAX)
-            return 0;
-        from = ns_key_u64x2(NS_T_COOKIE, r->ino, after + 1);
-        err = kv_scan(kv, from.b, from.len, to.b, to.len, readdir_item, r);
-        if (err < 0 || r->dirents_count == 0 || !r->with_attr)
-            return err < 0 ? err : 0;
-        after = r->dirents[r->dirents_count - 1].cookie;
-        err = readdir_attrs(kv, r, scratch);
-    } while (err == 0 && r->dirents_count == 0);
-    return err;
+    return err < 0 ? err : ns_read_page(kv, r, scratch);
 }
 
 /* ---- content, media descriptions, extended attributes ---- */
@@ -456,6 +391,7 @@ static int read_op(struct kv *kv, struct meta_req *r, struct vs_buf *scratch)
     case META_GETATTR:
         return read_getattr(kv, r, scratch);
     case META_READDIR:
+    case META_READDIR_XATTRS:
         return read_readdir(kv, r, scratch);
     case META_CONTENT:
         return read_content(kv, r, scratch);

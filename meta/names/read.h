@@ -14,6 +14,9 @@
  * value for `status`. */
 int ns_read(struct kv *kv, struct meta_req *r);
 
+/* The part of it that lists a directory (read_page.c). */
+int ns_read_page(struct kv *kv, struct meta_req *r, struct vs_buf *scratch);
+
 /* Read the record of a key, in the form of ns_record_decode(). `scratch` is a buffer that can be
  * used for many calls, or NULL. -ENOENT. */
 int ns_read_record(struct kv *kv, const struct ns_key *key, struct vs_buf *scratch, void *ret);

@@ -8,9 +8,9 @@
 #include "common/os/file_io.h"
 #include "common/os/free_space.h"
 #include "common/os/thread.h"
+#include "meta/client/small_files.h"
 #include "meta/kv/reserve.h"
 #include "meta/model/trash_op.h"
-#include "meta/names/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>

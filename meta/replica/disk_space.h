@@ -32,7 +32,7 @@ void disk_space_free(struct disk_space *s);
 /* Say whether the disk is full now, which includes blocked. This refills the reserve if it can. */
 bool disk_space_is_full(struct disk_space *s);
 bool disk_space_is_blocked(const struct disk_space *s);
-/* See meta/names/small_files.h. */
+/* See meta/client/small_files.h. */
 bool disk_space_sends_small_files_to_nodes(const struct disk_space *s);
 /* Say whether this change may be put into the journal now. */
 bool disk_space_admits(struct disk_space *s, const struct ns_entry *e);

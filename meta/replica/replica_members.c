@@ -1,7 +1,7 @@
 /* Finds out the members of a replica's cluster: its acceptor has stored them, or they are given
  * when the replica is made. Also handles changes of the members. */
 #include "common/base/err.h"
-#include "meta/names/small_files.h"
+#include "meta/client/small_files.h"
 #include "meta/replica/replica_impl.h"
 #include <string.h>
 

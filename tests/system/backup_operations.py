@@ -15,6 +15,8 @@ from world import require
 
 URL = 's3://films/backup'
 KILL_BUCKET_AFTER_S = (0.05, 0.2, 0.4, 0.7, 1.0)  # A run first mounts the library in the bucket.
+KILL_HEAL_AFTER_S = (0.3, 0.5, 0.7, 0.9, 1.1, 1.3, 1.6)  # It may recover and mount twice.
+LOST_SHARES = (0.1, 0.3, 1.0)
 PLAIN_BYTES = 32  # Content of this length is not in the bucket by chance.
 
 
@@ -110,28 +112,49 @@ def objects(bucket):
     return {name: content(f'{bucket.path}/{name}') for name in os.listdir(bucket.path)}
 
 
-def kill_halfway(world, dice, words):
+def kill_halfway(world, dice, words, after_s=KILL_BUCKET_AFTER_S):
     """The library in the bucket is unmounted after the run is gone."""
     def is_its_mount(pid):
         return b'/run/vstack-mirror' in (content(f'/proc/{pid}/cmdline') or b'')
-    world.machine.interrupt(['mirror', *words], dice.pick(KILL_BUCKET_AFTER_S))
+    world.machine.interrupt(['mirror', *words], dice.pick(after_s))
     others = world.machine.pids()
     if dice.chance(0.5):
         world.machine.kill([pid for pid in others if is_its_mount(pid)])
     world.machine.wait_for("a killed run's mount to exit", lambda: not any(map(is_its_mount, world.machine.pids())))
 
 
-def check_restore_from_bucket(world, dice, access, files, foreign):
+def check_restore_from_bucket(world, dice, url, access, files, foreign):
     with second_library(world, 'restored') as mount:
         expect_refusals(world, lambda: library_contents(mount),
-                        ['--restore', mount, URL, *access],
-                        ['--restore', URL + '-missing', mount, *access])
-        kill_halfway(world, dice, ['--restore', URL, mount, *access])
+                        ['--restore', mount, url, *access],
+                        ['--restore', url + '-missing', mount, *access])
+        kill_halfway(world, dice, ['--restore', url, mount, *access])
         for _ in range(2):
-            world.machine.command('mirror', '--restore', URL, mount, *access)
+            world.machine.command('mirror', '--restore', url, mount, *access)
         restored = library_contents(mount)
     if not files.items() <= restored.items() or len(restored) > len(files) + foreign:
         raise Violation('the bucket does not restore the library', (sorted(files), sorted(restored)))
+
+
+def heal_bucket(world, dice):
+    """A new backup loses some of its objects, or all. Afterwards it restores without --force."""
+    bucket, access = offsite_bucket(world)
+    known = set(os.listdir(bucket.path))
+    url = f'{URL}-healed-{sum(name.endswith("store.id") for name in known)}'
+    folders = [world.path(top) for top in TOPS]
+    words = [*folders, url, *access]
+    if run_twice(world, words) is not None:
+        share = dice.pick(LOST_SHARES)
+        for name in sorted(set(os.listdir(bucket.path)) - known):
+            if not name.endswith('store.id') and dice.chance(share):
+                os.unlink(f'{bucket.path}/{name}')
+        kill_halfway(world, dice, ['--adopt', *words], KILL_HEAL_AFTER_S)
+        result = world.machine.execute('mirror', '--adopt', *words)
+        world.say(f'after the loss of a share of {share}: {result.stdout.strip()} {result.stderr.strip()}')
+        report = run_twice(world, words)
+        if report is not None:
+            check_restore_from_bucket(world, dice, url, access, files_of(world, TOPS), len(report['foreign']))
+    world.machine.command('mirror', '--forget', folders[0], url)
 
 
 def mirror_to_bucket(world, dice):
@@ -150,4 +173,6 @@ def mirror_to_bucket(world, dice):
         if len(data) >= PLAIN_BYTES and any(data[:PLAIN_BYTES]) and data[:PLAIN_BYTES] in stored:
             raise Violation('the bucket has content in plain', path)
     if report is not None:
-        check_restore_from_bucket(world, dice, access, files, len(report['foreign']))
+        check_restore_from_bucket(world, dice, URL, access, files, len(report['foreign']))
+        if dice.chance(0.5):
+            heal_bucket(world, dice)

@@ -280,7 +280,7 @@ static int update_folders(struct command *c, const struct cli_args *a)
 
 static int update_in_turn(struct command *c, const struct cli_args *a)
 {
-    struct mirror_turn turn = { .source = a->rest[0], .mount_point = c->destination };
+    struct mirror_turn turn = { .mount_point = c->destination };
     int code = mirror_turn_begin(&turn);
 
     if (code == MIRROR_TURN_ABSENT)

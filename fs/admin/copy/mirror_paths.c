@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define FILE_NAME      "paths"
 #define HEADER         "vstackfs-mirror-paths 1"
 #define TRAILER        "end"
 #define FILE_BYTES_MAX ((size_t)4000 << 20) /* about 30 million names */
@@ -50,11 +49,19 @@ static int compare_entries(const void *a, const void *b)
     return (x->inode > y->inode) - (x->inode < y->inode);
 }
 
+static bool is_sorted(const struct mirror_paths *p)
+{
+    for (size_t i = 1; i < p->count; i++)
+        if (compare_entries(&p->entries[i - 1], &p->entries[i]) > 0)
+            return false;
+    return true;
+}
+
 static void sort_and_merge(struct mirror_paths *p)
 {
     size_t count = 0;
 
-    if (p->count > 0)
+    if (!is_sorted(p))
         qsort(p->entries, p->count, sizeof(*p->entries), compare_entries);
     for (size_t i = 0; i < p->count; i++)
         if (count > 0 && compare_entries(&p->entries[count - 1], &p->entries[i]) == 0)
@@ -112,7 +119,7 @@ uint64_t mirror_paths_directory_inode(const struct mirror_paths *p, const char *
 static int read_file(int state, struct vs_buf *ret)
 {
     struct stat st;
-    VS_AUTO_FD int fd = state < 0 ? state : copy_open(state, FILE_NAME, &st);
+    VS_AUTO_FD int fd = state < 0 ? state : copy_open(state, MIRROR_PATHS_NAME, &st);
     uint8_t block[16384];
     ssize_t len;
 
@@ -189,7 +196,7 @@ static int replace_file(int state, const struct vs_buf *text)
     VS_AUTO_FD int fd = -1;
     int r;
 
-    copy_temporary_name("", FILE_NAME, temporary);
+    copy_temporary_name("", MIRROR_PATHS_NAME, temporary);
     (void)unlinkat(state, temporary, 0);
     fd = openat(state, temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0)
@@ -197,7 +204,7 @@ static int replace_file(int state, const struct vs_buf *text)
     r = fd_write_all(fd, text->data, text->len);
     if (r == 0 && fsync(fd) < 0)
         r = -errno;
-    if (r == 0 && (renameat(state, temporary, state, FILE_NAME) < 0 || fsync(state) < 0))
+    if (r == 0 && (renameat(state, temporary, state, MIRROR_PATHS_NAME) < 0 || fsync(state) < 0))
         r = -errno;
     if (r < 0)
         (void)unlinkat(state, temporary, 0);
@@ -210,7 +217,8 @@ static bool is_stored(int state, const struct vs_buf *text)
     struct stat st;
     bool is_same;
 
-    if (fstatat(state, FILE_NAME, &st, AT_SYMLINK_NOFOLLOW) < 0 || (size_t)st.st_size != text->len)
+    if (fstatat(state, MIRROR_PATHS_NAME, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
+        (size_t)st.st_size != text->len)
         return false;
     is_same = read_file(state, &stored) == 0 && stored.len == text->len &&
               memcmp(stored.data, text->data, text->len) == 0;

@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/stat.h>
 
+#define MIRROR_PATHS_NAME "paths"
+
 enum mirror_path_flags {
     MIRROR_PATH_OWN = 1,    /* The mirror has made, or is about to make, this name. */
     MIRROR_PATH_WANTED = 2, /* The source had this name in the last run. */

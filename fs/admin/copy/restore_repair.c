@@ -2,7 +2,7 @@
  * own checksums whether a copy is the same version, so a wrong guess costs only time. */
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/restore.h"
-#include "meta/names/small_files.h"
+#include "meta/client/small_files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>

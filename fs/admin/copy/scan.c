@@ -15,6 +15,14 @@
 #define PATH_BYTES_MAX 16384
 #define BLOCK_BYTES    512 /* the unit of st_blocks */
 
+/* The names of a directory are sorted, so one that it has listed twice follows itself. */
+static bool may_repeat_path(const struct copy *c, const struct copy_entry *e)
+{
+    if (e->source > 0 || c->sources[e->source].staged.count > 0)
+        return true;
+    return e->previous != NULL && strcmp(e->previous->path, e->path) == 0;
+}
+
 static struct copy_entry *entry_add(struct copy *c, unsigned source, struct copy_entry *parent,
                                     const char *name)
 {
@@ -35,7 +43,8 @@ static struct copy_entry *entry_add(struct copy *c, unsigned source, struct copy
     snprintf(e->path, len + 1, "%s%s%s", prefix ? parent->path : "", prefix ? "/" : "", name);
     *(c->last != NULL ? &c->last->next : &c->first) = e;
     c->last = e;
-    HASH_FIND(by_path, c->by_path, e->path, len, e->earlier);
+    if (may_repeat_path(c, e))
+        HASH_FIND(by_path, c->by_path, e->path, len, e->earlier);
     if (e->earlier != NULL)
         HASH_DELETE(by_path, c->by_path, e->earlier);
     HASH_ADD_KEYPTR(by_path, c->by_path, e->path, len, e);

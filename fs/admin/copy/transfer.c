@@ -487,7 +487,7 @@ static int delete_source(struct transfer *t)
         if (t->c->is_import)
             r = unlinkat(dir, e->name, 0) < 0 ? -errno : 0;
         else
-            r = copy_trash_bypass(t->c, dir, e, st.st_ino);
+            r = copy_trash_bypass(t->c, dir, e->path, st.st_ino);
         if (r < 0)
             return vs_explain(-EPERM, t->why, "it was copied, but cannot be deleted: %s",
                               strerror(-r));

@@ -32,22 +32,23 @@ static uint64_t trash_number(const struct vs_json *status, const char *key)
     return cli_number(vs_json_get(status, "trash"), key);
 }
 
-int copy_trash_bypass(struct copy *c, int dir, const struct copy_entry *e, uint64_t inode)
+int copy_trash_bypass(struct copy *c, int dir, const char *path, uint64_t inode)
 {
+    const char *name = basename(path);
     const bool has_trash = trash_number(c->library.status, "days") > 0;
     struct trash_request q = { .verb = TRASH_DISCARD, .inode = inode };
     VS_AUTO_FD int control = cli_open_control(c->library.mount, TRASH_FILE_NAME, O_RDONLY);
     struct stat st;
 
     if (has_trash)
-        (void)request(c, control, e->path, &q);
+        (void)request(c, control, path, &q);
     /* A refusal is in the text of the response, so the name itself shows the result. */
-    if (fstatat(dir, e->name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+    if (fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
         return errno == ENOENT ? 0 : -errno;
     if (st.st_ino != inode)
         return -ESTALE;
     c->trashed += has_trash;
-    return unlinkat(dir, e->name, 0) < 0 ? -errno : 0;
+    return unlinkat(dir, name, 0) < 0 ? -errno : 0;
 }
 
 void copy_trash_report(const struct copy *c)

@@ -8,8 +8,9 @@
 #include "fs/admin/copy/copy.h"
 #include "fs/mount/trash/request.h"
 
-/* Delete the name `e`, which is in `dir` and leads to `inode`. Returns 0 or a negative errno. */
-int copy_trash_bypass(struct copy *c, int dir, const struct copy_entry *e, uint64_t inode);
+/* Delete `path` of the source, whose last name is in `dir` and leads to `inode`. Returns 0 or a
+ * negative errno. */
+int copy_trash_bypass(struct copy *c, int dir, const char *path, uint64_t inode);
 /* Warn of the exported files that the trash keeps all the same. */
 void copy_trash_report(const struct copy *c);
 /* Version 1.0 turned the trash of its source off, and left it so when it was killed. Turn it on

@@ -5,6 +5,7 @@
 #include "common/base/assert.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/copy/trash.h"
 #include "fs/admin/mirror/mirror_content.h"
 #include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
@@ -206,6 +207,7 @@ static int remove_name(struct mirror *m, struct mirror_name *n)
 {
     const struct copy_entry *e = n->entry;
     struct mirror_file *file = m->names[e->first_link->number].owner;
+    const struct mirror_file *original = m->names[e->first_link->number].original;
     VS_AUTO_FD int dir = open_parent(m, e);
     int r;
 
@@ -224,7 +226,11 @@ static int remove_name(struct mirror *m, struct mirror_name *n)
         m->renamed++;
         return 0;
     }
-    r = mirror_retire(m, dir, e->name, e->parent->path);
+    /* In the trash, a copy that lacks chunks would count as a loss in every restore. */
+    if (original != NULL && original->has_copy)
+        r = copy_trash_bypass(&m->target, dir, e->path, e->identity[1]);
+    else
+        r = mirror_retire(m, dir, e->name, e->parent->path);
     n->is_gone = r == 0;
     m->removed += r == 0;
     return r;
@@ -356,14 +362,16 @@ static void keep_copies_of_failed(struct mirror *m)
     }
 }
 
-/* The space that the hold has kept is freed at once, since the library is about to be unmounted. */
-static void end_hold_of_backup(struct mirror *m)
+/* The library is about to be unmounted, and has only seconds for that. So it frees now what a hold
+ * has kept, and its old metadata log. */
+static void tidy_backup(struct mirror *m)
 {
     const bool had_hold = vs_json_get(m->target.library.status, "brake") != NULL;
 
     VS_ASSERT(is_complete(m) && !m->is_dry_run);
-    if (m->encrypted != NULL && had_hold && mirror_encrypted_end_hold(m->encrypted))
-        mirror_expire(m);
+    if (had_hold)
+        mirror_encrypted_end_hold(m->encrypted, m->source.is_stopped);
+    mirror_expire(m);
 }
 
 int mirror_run(struct mirror *m)
@@ -405,6 +413,7 @@ int mirror_run(struct mirror *m)
     if (!is_complete(m) || mirror_complete(m) != 0)
         return 1;
     mirror_survey(m->source.library.mount);
-    end_hold_of_backup(m);
+    if (m->encrypted != NULL)
+        tidy_backup(m);
     return 0;
 }

@@ -56,6 +56,8 @@ struct mirror_name {
     bool is_gone;
     bool is_touched;           /* of a directory: the run may have changed it, or its names */
     struct mirror_file *owner; /* on the first link */
+    /* Likewise: this copy is damaged, and that file has the content that it had. */
+    const struct mirror_file *original;
     struct mirror_name *same_inode;
     UT_hash_handle hh;
 };

@@ -5,6 +5,7 @@
 #include "fs/admin/mirror/mirror_content.h"
 #include "common/base/cleanup.h"
 #include "fs/admin/copy/mirror_settings.h"
+#include "fs/admin/mirror/mirror_encrypted.h"
 #include "fs/mount/trash/snapshot/names.h"
 #include <errno.h>
 #include <fcntl.h>
@@ -16,8 +17,9 @@ void mirror_report(struct mirror *m, enum mirror_event event, const struct copy 
                    const struct copy_entry *e, const char *text)
 {
     VS_AUTO_FREE char *path = NULL;
+    const char *top = side == &m->target ? mirror_destination(m) : side->sources->path;
 
-    if (asprintf(&path, "%s/%s", side->sources->path, e->path) < 0)
+    if (asprintf(&path, "%s/%s", top, e->path) < 0)
         path = NULL;
     m->events[event]++;
     m->report(m, event, path != NULL ? path : e->path, text);
@@ -128,17 +130,25 @@ static int mark_damaged(struct mirror_fetch *f, int fd, struct mirror_name *n)
     return 0;
 }
 
-static bool has_lost_chunks(struct mirror_fetch *f, int fd)
+static int mark_lost(struct mirror_fetch *f, int fd, struct mirror_name *n)
 {
-    char path[sizeof("/proc/self/fd/2147483647")];
-    CLI_AUTO_JSON struct vs_json *damage = NULL;
-
-    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    if (!f->m->seeks_losses || copy_library_damage(path, &damage) < 0 ||
-        !cli_state_is(damage, "lost"))
-        return false;
     vs_why_printf(f->why, "the backup has lost a part of its copy");
-    return true;
+    if (n != NULL)
+        f->m->names[n->entry->first_link->number].original = f->file;
+    return mark_damaged(f, fd, n);
+}
+
+/* An interrupted run has marked this copy. Its checksum still shows which content it had. */
+static void find_original(struct mirror_fetch *f, int fd, struct mirror_name *n)
+{
+    if (f->m->encrypted == NULL || n == NULL || !mirror_has_checksum(fd))
+        return;
+    if (read_content(f, f->source, -1, &f->digests, true) < 0 ||
+        mirror_check_checksum(fd, (uint64_t)f->st.st_size, &f->digests) < 0)
+        return;
+    for (const struct copy_entry *e = n->entry->first_link; e != NULL; e = e->next_link)
+        f->m->names[e->number].claim = MIRROR_CLAIM_OWN; /* --adopt has given that up. */
+    f->m->names[n->entry->first_link->number].original = f->file;
 }
 
 /* Whether a copy that looks right must still be compared with its source. In its turn it is read,
@@ -192,17 +202,21 @@ static int try_copy(struct mirror_fetch *f, int dir, const char *name, struct mi
     may_be_equal = S_ISREG(st.st_mode) && S_ISREG(f->st.st_mode) && st.st_size == f->st.st_size;
     if (!looks_equal && !(may_be_equal && (is_same_origin || !is_own)))
         return 0;
+    if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0 && may_be_equal)
+        find_original(f, fd, n);
     if (strcmp(origin, MIRROR_ORIGIN_DAMAGED) == 0 ||
         (S_ISLNK(st.st_mode) && !copy_is_same_link(f->source, fd)))
         return 0;
-    if (S_ISREG(st.st_mode) && is_same_origin && is_own && has_lost_chunks(f, fd))
-        return mark_damaged(f, fd, n);
+    if (S_ISREG(st.st_mode) && is_same_origin && is_own && m->seeks_losses &&
+        mirror_encrypted_has_loss(fd))
+        return mark_lost(f, fd, n);
     if (S_ISREG(st.st_mode) && (!is_same_origin || !looks_equal || is_in_doubt(f, fd))) {
         r = read_content(f, f->source, -1, &f->digests, true);
         r = unless_changed(f, r < 0 ? r : read_back(f, fd));
         f->m->verified += r == 0;
         if (r == -EILSEQ && is_same_origin && is_own)
-            return mark_damaged(f, fd, n);
+            return m->encrypted != NULL && mirror_encrypted_finds_loss(fd) ? mark_lost(f, fd, n)
+                                                                           : mark_damaged(f, fd, n);
         if (r < 0)
             return r == -EILSEQ ? 0 : r;
         if (!m->is_dry_run) /* Without it, the copy is compared again in its next turn. */

@@ -5,7 +5,10 @@
 #include "common/base/sha.h"
 #include "common/os/child.h"
 #include "common/os/text_file.h"
+#include "fs/admin/copy/file.h"
+#include "fs/admin/copy/library.h"
 #include "fs/mount/point/mount_point.h"
+#include "node/s3/s3_store.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
@@ -18,8 +21,9 @@
 
 #define POLL_US         5000
 #define AUDIT_POLL_US   200000
-#define QUIET_POLLS     150 /* before the wait is announced */
-#define COUNT_POLLS_MAX 300 /* for the count of lost chunks, after the audit */
+#define QUIET_POLLS     150  /* before the wait is announced */
+#define COUNT_POLLS_MAX 300  /* for the count of lost chunks, after the audit */
+#define EXACT_POLLS_MAX 3000 /* for an exact one, which waits 20 times as long as the last took */
 #define LOG_BYTES_MAX   (1u << 20)
 #define WORDS_MAX       20
 #define OPTIONS_BYTES   64
@@ -214,12 +218,8 @@ static int finish_mount(struct mirror_encrypted *e, bool is_new)
     if (await_mount(e))
         return is_new_bucket && !run_command(e, keep) ? fail_with_log(e, "cannot set its trash")
                                                       : 0;
-    if (!is_new)
-        return fail_with_log(e, "cannot mount its library; nothing was changed");
-    if (!is_new_bucket)
-        return fail_with_log(e, "cannot create a library there");
-    return fail_with_log(e, "cannot create a library there. If this prefix has a backup already, "
-                            "restore it with --restore, or continue it with --adopt");
+    return fail_with_log(e, is_new ? "cannot create a library there"
+                                   : "cannot mount its library; nothing was changed");
 }
 
 /* False: the recovery has failed for another reason. */
@@ -238,16 +238,84 @@ static bool report_accepted_losses(const struct mirror_encrypted *e)
     return true;
 }
 
-static int recover_metadata(const struct mirror_encrypted *e)
+/* A prefix without its identity is never used again, because it may be a wrong or partial view of
+ * the backup. False: it has one, or cannot be asked. */
+static bool report_deleted_prefix(const struct mirror_encrypted *e)
 {
-    const char *const force = e->args->force ? "--force" : NULL;
+    struct vs_id library, node;
+    char why[VS_WHY_BYTES];
+
+    if (!e->is_known || !mirror_is_in_bucket(e->name) ||
+        s3_store_identify(e->place, &library, &node, why) != -ENOENT)
+        return false;
+    (void)cli_fail("%s: the backup was deleted there. Find out what has deleted it, such as a "
+                   "lifecycle rule. Then mirror to another prefix, and --forget this one",
+                   e->name);
+    return true;
+}
+
+/* `option` may be NULL. */
+static int recover_metadata(const struct mirror_encrypted *e, const char *option)
+{
     const char *const words[] = { "recover", "--yes",  "--key-file", e->key_file, "--data",
-                                  e->data,   "--disk", e->place,     force,       NULL };
+                                  e->data,   "--disk", e->place,     option,      NULL };
 
     clear_log(e);
-    if (run_command(e, words) || (force != NULL && report_accepted_losses(e)))
+    if (run_command(e, words) || (e->args->force && report_accepted_losses(e)))
         return 0;
-    return fail_with_log(e, "cannot read the backup in it");
+    return report_deleted_prefix(e) ? 1 : fail_with_log(e, "cannot read the backup in it");
+}
+
+static const struct vs_json *only_node(const struct vs_json *status)
+{
+    return vs_json_first(vs_json_get(status, "nodes"));
+}
+
+static bool is_failing(const struct vs_json *node)
+{
+    return !cli_state_is(node, "up") || vs_json_get(node, "why") != NULL;
+}
+
+/* Its node responds, has nothing newer than this machine's metadata, but lacks the snapshot of it.
+ * The library is then read-only. */
+static bool has_lost_names(void)
+{
+    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
+
+    while (problem != NULL && strcmp(cli_text(problem, "cause"), "metadata_unconfirmed") != 0)
+        problem = vs_json_next(problem);
+    return problem != NULL && !is_failing(only_node(status));
+}
+
+/* No other namespace has this mount, so it ends with the unmount. */
+static bool unmount(void)
+{
+    int r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
+
+    for (unsigned tries = 0; r == -EBUSY && tries < MOUNT_POINT_BUSY_TRIES; tries++) {
+        usleep(MOUNT_POINT_BUSY_PAUSE_US);
+        r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
+    }
+    return r == 0;
+}
+
+static void end_mount(struct mirror_encrypted *e)
+{
+    if (e->mount == 0)
+        return;
+    if (!unmount())
+        (void)kill(e->mount, SIGTERM);
+    (void)vs_child_wait(e->mount);
+    e->mount = 0;
+}
+
+/* Continue with this machine's metadata. That begins a deletion hold, so nothing is lost if the
+ * node has only been incomplete for a while. */
+static int keep_metadata(struct mirror_encrypted *e)
+{
+    end_mount(e);
+    return recover_metadata(e, "--keep") || start_mount(e, false) || finish_mount(e, false);
 }
 
 bool mirror_is_in_bucket(const char *destination)
@@ -281,6 +349,24 @@ static int identify(struct mirror_encrypted *e, const char *destination, const c
     return 0;
 }
 
+/* A recovery sheet for a backup that cannot be made could replace the valid one. An earlier attempt
+ * of this machine may have taken the prefix; that has left its metadata. */
+static int check_prefix_is_free(const struct mirror_encrypted *e)
+{
+    struct vs_id library, node;
+    char why[VS_WHY_BYTES], meta[MIRROR_ENCRYPTED_PATH_BYTES];
+    const int r = s3_store_identify(e->place, &library, &node, why);
+
+    if (r == -ENOENT || (r == 0 && access(path_of(e, "data/meta", meta), F_OK) == 0))
+        return 0;
+    if (r < 0)
+        return cli_fail("%s", why);
+    return cli_fail(
+        "%s: it has a backup already, whose recovery sheet stays valid. Restore it with "
+        "--restore, or continue it with --adopt",
+        e->name);
+}
+
 int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
                           const char *destination, const char *path)
 {
@@ -300,26 +386,20 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
     is_new = !e->is_known && !recovers;
     if (is_new && a->dry_run)
         return cli_fail("%s: it has had no run yet, so there is nothing to compare", e->name);
+    if (is_new && mirror_is_in_bucket(e->name) && check_prefix_is_free(e) != 0)
+        return 1;
     if (enter_namespace(e) != 0 || mirror_encrypted_find_key(e, is_new) != 0)
         return 1;
     if (is_new && !mirror_is_in_bucket(e->name) && mirror_disk_mark(e) != 0)
         return 1;
-    code = recovers ? recover_metadata(e) : 0;
+    code = recovers ? recover_metadata(e, a->force ? "--force" : NULL) : 0;
     if (code == 0)
         code = start_mount(e, is_new);
     if (code == 0)
         code = finish_mount(e, is_new);
+    if (code == 0 && a->adopt && !a->restore && !a->dry_run && has_lost_names())
+        code = keep_metadata(e);
     return mirror_encrypted_settle_key(e, code == 0) || code != 0 || save_place(e);
-}
-
-static const struct vs_json *only_node(const struct vs_json *status)
-{
-    return vs_json_first(vs_json_get(status, "nodes"));
-}
-
-static bool is_failing(const struct vs_json *node)
-{
-    return !cli_state_is(node, "up") || vs_json_get(node, "why") != NULL;
 }
 
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e)
@@ -342,6 +422,37 @@ bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e)
     return is_failing(only_node(status));
 }
 
+/* With one copy of each chunk, none can be degraded. So many are missing, and not counted yet. */
+static bool has_estimate(const struct vs_json *status)
+{
+    return cli_number(status, "chunks_degraded") > 0;
+}
+
+static bool says_yes(const char *path, const char *attribute)
+{
+    VS_AUTO_FREE char *text = NULL;
+
+    return cli_get_attr(path, attribute, &text) == 0 && strcmp(text, "yes") == 0;
+}
+
+bool mirror_encrypted_has_loss(int fd)
+{
+    char path[COPY_FD_PATH_BYTES];
+
+    return says_yes(copy_fd_path(fd, path), "has_loss");
+}
+
+bool mirror_encrypted_finds_loss(int fd)
+{
+    char path[COPY_FD_PATH_BYTES];
+    CLI_AUTO_JSON struct vs_json *damage = NULL;
+
+    if (mirror_encrypted_has_loss(fd))
+        return true;
+    return copy_library_damage(copy_fd_path(fd, path), &damage) == 0 &&
+           cli_state_is(damage, "lost");
+}
+
 bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
                                       const atomic_bool *is_stopped)
 {
@@ -354,7 +465,8 @@ bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
         if (is_failing(only_node(status)))
             return false;
         if (!is_auditing && vs_json_get(status, "chunks_lost") != NULL)
-            return cli_number(status, "chunks_lost") > 0;
+            return cli_number(status, "chunks_lost") > 0 || has_estimate(status) ||
+                   says_yes(MIRROR_ENCRYPTED_MOUNT, "has_lost_list");
         if (!is_auditing && ++uncounted == COUNT_POLLS_MAX)
             return true;
         if (polls == QUIET_POLLS)
@@ -364,25 +476,37 @@ bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
     return false;
 }
 
+static struct vs_json *read_exact_status(const atomic_bool *is_stopped)
+{
+    struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+
+    for (unsigned polls = 0; has_estimate(status) && polls < EXACT_POLLS_MAX; polls++) {
+        if (*is_stopped || is_failing(only_node(status)))
+            break;
+        usleep(AUDIT_POLL_US);
+        vs_json_free(status);
+        status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    }
+    return status;
+}
+
 /* Metadata that was rebuilt may lack files, whose fragments then look like orphans. Three things
  * show that it lacks none that matters: the run has found or made a copy of every file of the
  * source, the library can read all that it has, and `gc --yes` refuses while the node has a file
  * that the metadata does not know. An encrypted library keeps no file in its metadata alone. */
-bool mirror_encrypted_end_hold(const struct mirror_encrypted *e)
+void mirror_encrypted_end_hold(const struct mirror_encrypted *e, const atomic_bool *is_stopped)
 {
     const char *const words[] = { "gc", "--yes", "--mount", MIRROR_ENCRYPTED_MOUNT, NULL };
-    CLI_AUTO_JSON struct vs_json *status = cli_read_status(MIRROR_ENCRYPTED_MOUNT);
+    CLI_AUTO_JSON struct vs_json *status = read_exact_status(is_stopped);
     const bool has_counted_chunks = vs_json_get(status, "chunks") != NULL;
 
     if (vs_json_get(status, "brake") == NULL || vs_json_get(status, "encrypted") == NULL)
-        return false;
+        return;
     if (!cli_state_is(status, "ok") || !has_counted_chunks)
-        return false;
+        return;
     clear_log(e);
-    if (run_command(e, words))
-        return true;
-    (void)fail_with_log(e, "its library keeps its deletion hold");
-    return false;
+    if (!run_command(e, words))
+        (void)fail_with_log(e, "its library keeps its deletion hold");
 }
 
 void mirror_encrypted_report(const struct mirror_encrypted *e)
@@ -391,17 +515,28 @@ void mirror_encrypted_report(const struct mirror_encrypted *e)
     const struct vs_json *problem = vs_json_first(vs_json_get(status, "problems"));
     char key[CLI_QUOTED_BYTES], data[CLI_QUOTED_BYTES];
 
+    if (strcmp(cli_text(problem, "cause"), "chunks_degraded") == 0) /* See has_estimate(). */
+        problem = vs_json_next(problem);
     /* A deletion hold that stays is only a notice. Here nobody would see that it takes space. */
-    if (status == NULL || (cli_state_is(status, "ok") && vs_json_get(status, "brake") == NULL))
+    if (problem == NULL || (cli_state_is(problem, "ok") && vs_json_get(status, "brake") == NULL))
         return;
     /* Without its only node, the library reports all files as unreadable. They may well be intact.
      */
     if (cli_state_is(only_node(status), "down")) {
+        if (report_deleted_prefix(e))
+            return;
         if (mirror_is_in_bucket(e->name))
             (void)cli_fail("warning: %s: %s", e->name, cli_text(only_node(status), "why"));
         else
             (void)cli_fail("warning: %s: " MIRROR_LOST_DISK_TEXT "; connect it, and repeat the run",
                            e->name);
+        return;
+    }
+    if (has_lost_names()) {
+        (void)cli_fail("%s has lost data, including the record of its files, so no other machine "
+                       "can restore it. Find out what has deleted it%s. Then repeat this run with "
+                       "--adopt, which copies again what is missing",
+                       e->name, mirror_is_in_bucket(e->name) ? ", such as a lifecycle rule" : "");
         return;
     }
     (void)cli_fail("warning: the library in %s reports: %s. For its status, mount it on an empty "
@@ -410,25 +545,8 @@ void mirror_encrypted_report(const struct mirror_encrypted *e)
                    cli_quote(e->data, data));
 }
 
-/* No other namespace has this mount, so it ends with the unmount. */
-static bool unmount(void)
-{
-    int r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
-
-    for (unsigned tries = 0; r == -EBUSY && tries < MOUNT_POINT_BUSY_TRIES; tries++) {
-        usleep(MOUNT_POINT_BUSY_PAUSE_US);
-        r = mount_point_detach(MIRROR_ENCRYPTED_MOUNT, false);
-    }
-    return r == 0;
-}
-
 void mirror_encrypted_close(struct mirror_encrypted *e)
 {
-    if (e->mount != 0) {
-        if (!unmount())
-            (void)kill(e->mount, SIGTERM);
-        (void)vs_child_wait(e->mount);
-        e->mount = 0;
-    }
+    end_mount(e);
     vs_cleanup_fd(&e->lock);
 }

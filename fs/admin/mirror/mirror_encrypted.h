@@ -45,13 +45,17 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
 bool mirror_encrypted_has_lost_disk(const struct mirror_encrypted *e);
 /* Whether its bucket is down, or refuses requests. */
 bool mirror_encrypted_has_failing_bucket(const struct mirror_encrypted *e);
-/* Wait for the audit of its node, if one is running, and say whether chunks may be missing there.
- * Only a mount that lasts until the end of an audit spares the next ones theirs. */
+/* Wait for the audit of its node, if one is running, and say whether chunks or their lists may be
+ * missing there. Only a mount that lasts until the end of an audit spares the next ones theirs. */
 bool mirror_encrypted_may_lack_chunks(const struct mirror_encrypted *e,
                                       const atomic_bool *is_stopped);
+/* Whether its node is known to lack a chunk of this file, or a list of them. */
+bool mirror_encrypted_has_loss(int fd);
+/* The same, but a bucket is asked too, which is slow. */
+bool mirror_encrypted_finds_loss(int fd);
 /* Release the deletion hold that a restore or a rebuild has begun, if that is safe. Call it only
- * after a complete run. Returns whether it was released. */
-bool mirror_encrypted_end_hold(const struct mirror_encrypted *e);
+ * after a complete run. */
+void mirror_encrypted_end_hold(const struct mirror_encrypted *e, const atomic_bool *is_stopped);
 /* Warn of the problems of this library, such as a hold, which nobody else would see. */
 void mirror_encrypted_report(const struct mirror_encrypted *e);
 /* Nothing may be open in the mount. */

@@ -127,7 +127,7 @@ static void visit_all(struct mirror *m, const char *directory, visit_fn *visit, 
     (void)vs_explain(r, why, "cannot clean up " COPY_MIRROR_DIRECTORY "/%s: %s", directory,
                      strerror(-r));
     m->events[MIRROR_FAILED]++;
-    m->report(m, MIRROR_FAILED, m->target.sources->path, why);
+    m->report(m, MIRROR_FAILED, mirror_destination(m), why);
 }
 
 /* An interrupted run may have staged the only copy of a file that was deleted since. */
@@ -352,9 +352,10 @@ void mirror_advise_on_space(struct mirror *m)
     char size[CLI_SIZE_BYTES];
 
     visit_all(m, KEPT, count_run, &all);
-    (void)cli_fail("%s is full, and %s did not fit. Use a larger disk, or mirror fewer folders to "
-                   "this one",
-                   m->target.sources->path, cli_size(m->missing_bytes, size));
+    (void)cli_fail("%s is full, and %s did not fit. %s, or mirror fewer folders to this one",
+                   mirror_destination(m), cli_size(m->missing_bytes, size),
+                   mirror_is_in_bucket(mirror_destination(m)) ? "Raise the bucket's quota"
+                                                              : "Use a larger disk");
     if (all.tally.bytes > 0)
         (void)cli_fail(
             "it keeps %s of recently deleted and replaced files in " COPY_MIRROR_DIRECTORY "/" KEPT

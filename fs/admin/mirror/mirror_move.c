@@ -236,7 +236,7 @@ static int scan_again(struct mirror *m)
     mirror_forget_claims(m);
     r = mirror_paths_load(m->state, &m->paths);
     if (r < 0)
-        return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s", m->target.sources->path,
+        return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s", mirror_destination(m),
                         strerror(-r));
     index_children(m, m->recall->moves);
     earlier.first = vs_take(&m->target.first);

@@ -7,11 +7,14 @@
 #include "common/base/list.h"
 #include "common/base/rand.h"
 #include "common/os/thread.h"
+#include "fs/admin/copy/mirror_owners.h"
 #include "fs/admin/copy/probe.h"
+#include "fs/admin/copy/trash.h"
 #include "fs/admin/mirror/mirror.h"
 #include "fs/admin/mirror/mirror_encrypted.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 
@@ -113,7 +116,7 @@ static bool is_encrypted(const struct copy_library *l)
 static int confirm_plain_copies(const struct mirror *m, const char *identity)
 {
     const bool decrypts = is_encrypted(&m->source.library) && !is_encrypted(&m->target.library);
-    const char *path = m->target.sources->path;
+    const char *path = mirror_destination(m);
 
     if (!decrypts || m->may_decrypt || strcmp(m->mark.source, identity) == 0)
         return 0;
@@ -134,7 +137,7 @@ static void make_private(const struct mirror *m)
         return;
     if (fchown(m->root, geteuid(), getegid()) < 0 || fchmod(m->root, S_IRWXU) < 0)
         (void)cli_fail("warning: cannot make %s private, so other users may change the copies: %s",
-                       m->target.sources->path, strerror(errno));
+                       mirror_destination(m), strerror(errno));
 }
 
 /* Version 1.0 has the settings only in the library's record. */
@@ -143,7 +146,7 @@ static int load_settings(struct mirror *m, const struct vs_json *record)
     const int r = mirror_settings_read(m->root, &m->settings);
 
     if (r < 0 && r != -ENODATA)
-        return cli_fail("%s: cannot read its settings: %s", m->target.sources->path, strerror(-r));
+        return cli_fail("%s: cannot read its settings: %s", mirror_destination(m), strerror(-r));
     if (r == -ENODATA && vs_json_get(record, "keep_s") != NULL)
         m->settings = (struct mirror_settings){
             .keep_s = (int64_t)cli_number(record, "keep_s"),
@@ -182,9 +185,45 @@ static int open_private(const struct mirror *m, int parent, const char *name)
     return fcntl(fd, F_DUPFD_CLOEXEC, 0);
 }
 
+/* An encrypted library may have lost a chunk of one of the mirror's own records, which the run
+ * writes again. Returns whether that is so. */
+static bool discard_lost_record(struct mirror *m, const char *name)
+{
+    char path[sizeof(COPY_MIRROR_DIRECTORY "/") + COPY_NAME_BYTES], shown[2 * CLI_PATH_BYTES];
+    struct stat st;
+    VS_AUTO_FD int fd = copy_open(m->state, name, &st);
+
+    if (m->encrypted == NULL || fd < 0 || !mirror_encrypted_finds_loss(fd))
+        return false;
+    snprintf(path, sizeof(path), COPY_MIRROR_DIRECTORY "/%s", name);
+    snprintf(shown, sizeof(shown), "%s/%s", mirror_destination(m), path);
+    m->events[MIRROR_DAMAGED]++;
+    m->report(m, MIRROR_DAMAGED, shown, "the backup has lost a part of this record");
+    if (!m->is_dry_run)
+        (void)copy_trash_bypass(&m->target, m->state, path, st.st_ino);
+    return true;
+}
+
+/* Without its list, a mirror deletes only the copies that the source explains. */
+static int load_records(struct mirror *m)
+{
+    CLI_AUTO_JSON struct vs_json *owners = NULL;
+    const int r = mirror_paths_load(m->state, &m->paths);
+    const bool is_lost =
+        (r == -EIO || m->seeks_losses) && discard_lost_record(m, MIRROR_PATHS_NAME);
+
+    if (m->seeks_losses || (m->encrypted != NULL && mirror_owners_load(m->root, &owners) == -EIO))
+        (void)discard_lost_record(m, MIRROR_OWNERS_NAME);
+    if (!m->adopts && (r == 0 || !is_lost))
+        return r;
+    mirror_paths_close(&m->paths);
+    m->paths.exists = m->adopts;
+    return 0;
+}
+
 static int open_state(struct mirror *m)
 {
-    const char *path = m->target.sources->path;
+    const char *path = mirror_destination(m);
     int r;
 
     if (!m->is_dry_run)
@@ -195,8 +234,9 @@ static int open_state(struct mirror *m)
         return cli_fail("%s/" COPY_MIRROR_DIRECTORY ": %s; the mirror must be writable, and only "
                         "its owner can update it",
                         path, strerror(-m->stage));
-    m->paths.exists = m->adopts;
-    r = m->adopts ? 0 : mirror_paths_load(m->state, &m->paths);
+    r = load_records(m);
+    if (r == -EIO && m->encrypted != NULL) /* mirror_encrypted_report() gives the cause. */
+        return cli_fail("%s: cannot read it: %s", path, strerror(-r));
     if (r < 0)
         return cli_fail("%s/" COPY_MIRROR_DIRECTORY "/paths: %s; --adopt rebuilds it, and deletes "
                         "nothing",
@@ -213,7 +253,7 @@ static int give_up_claims(struct mirror *m)
     if (r == 0)
         r = mirror_paths_save(&none, m->state);
     if (r < 0)
-        return cli_fail("%s: cannot adopt it: %s", m->target.sources->path, strerror(-r));
+        return cli_fail("%s: cannot adopt it: %s", mirror_destination(m), strerror(-r));
     return 0;
 }
 
@@ -223,10 +263,12 @@ static int save_mark(const struct mirror *m)
 
     if (r == 0)
         r = mirror_settings_write(m->root, &m->settings);
+    if (r < 0 && m->encrypted != NULL) /* mirror_encrypted_report() gives the cause. */
+        return cli_fail("%s: cannot write to it: %s", mirror_destination(m), strerror(-r));
     if (r < 0)
         return cli_fail("%s: %s; a mirror needs a writable file system with extended attributes, "
                         "such as ext4",
-                        m->target.sources->path, strerror(-r));
+                        mirror_destination(m), strerror(-r));
     return 0;
 }
 
@@ -253,7 +295,7 @@ static int pair(struct mirror *m, const char *identity)
     const struct vs_json *record;
 
     if (r < 0 && !is_first)
-        return cli_fail("%s: %s", m->target.sources->path, strerror(-r));
+        return cli_fail("%s: %s", mirror_destination(m), strerror(-r));
     if (records == NULL)
         return cli_fail("%s: cannot read the list of its mirrors", m->named.path);
     record = mirror_record_find(records, "id", m->mark.id);

@@ -202,24 +202,24 @@ static void read_udev_serial(struct smart_disk *disk)
 }
 
 /* Disks that take turns have one path, so messages need another name. */
-static void name_disk(const struct mirror *m, struct vs_json *record)
+bool mirror_name_disk(const char *directory, char ret[MIRROR_DISK_NAME_BYTES])
 {
-    VS_AUTO_FD int fd = open(mirror_destination(m), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    VS_AUTO_FD int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     char label[FSLABEL_MAX + 1] = "";
     struct device_identity device;
     struct smart_disk disk;
 
     if (fd < 0)
-        return;
+        return false;
     device_identify(fd, &device);
     device.names[strcspn(device.names, " ")] = '\0';
     smart_disk_init(&disk, "", device.names);
     if (disk.serial[0] == '\0')
         read_udev_serial(&disk);
-    if (disk.serial[0] != '\0')
-        vs_json_set_text(record, "disk", disk.serial);
-    else if (ioctl(fd, FS_IOC_GETFSLABEL, label) == 0 && label[0] != '\0')
-        vs_json_set_text(record, "disk", label);
+    if (disk.serial[0] == '\0')
+        (void)ioctl(fd, FS_IOC_GETFSLABEL, label);
+    snprintf(ret, MIRROR_DISK_NAME_BYTES, "%s", disk.serial[0] != '\0' ? disk.serial : label);
+    return ret[0] != '\0';
 }
 
 int mirror_record_begin(struct mirror *m, const struct vs_json *old)
@@ -228,11 +228,12 @@ int mirror_record_begin(struct mirror *m, const struct vs_json *old)
         mirror_record_new(old, mirror_folder(m), m->mark.source, mirror_destination(m));
     const bool is_on_disk = m->encrypted != NULL ? !mirror_is_in_bucket(m->encrypted->name)
                                                  : m->target.library.status == NULL;
+    char disk[MIRROR_DISK_NAME_BYTES];
 
     m->record = j;
     mirror_record_folders(m, old);
-    if (is_on_disk)
-        name_disk(m, j);
+    if (is_on_disk && mirror_name_disk(mirror_destination(m), disk))
+        vs_json_set_text(j, "disk", disk);
     if (m->encrypted != NULL)
         vs_json_set_text(j, "encrypted", m->encrypted->id);
     if (m->takes_turns)
@@ -348,6 +349,8 @@ static int await_metadata_copy(struct mirror *m)
         pause_ms = pause_ms < METADATA_POLL_MS_MAX / 2 ? 2 * pause_ms : METADATA_POLL_MS_MAX;
         waited_ms = (vs_now_ns(&vs_clock_system) - began_ns) / VS_NS_PER_MS;
     }
+    if (m->encrypted != NULL)
+        return cli_fail("%s: it does not have the new names yet", mirror_destination(m));
     return cli_fail("%s: its nodes do not have the new metadata yet; see vstackfs status",
                     m->target.library.mount);
 }

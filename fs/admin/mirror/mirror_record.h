@@ -6,6 +6,8 @@
 
 #include "fs/admin/copy/copy.h"
 
+#define MIRROR_DISK_NAME_BYTES 257
+
 struct mirror;
 struct mirror_encrypted;
 
@@ -16,6 +18,8 @@ struct vs_json *mirror_records(const char *mount);
 /* Return the record whose member `key` is `text`, or NULL; of several, the most outdated. */
 const struct vs_json *mirror_record_find(const struct vs_json *records, const char *key,
                                          const char *text);
+/* Get the serial number of the disk that has this directory, or else its label. */
+bool mirror_name_disk(const char *directory, char ret[MIRROR_DISK_NAME_BYTES]);
 /* Return the number of runs of a mirror at the time when it was forgotten, or 0. */
 uint64_t mirror_forgotten_runs(const char *mount, const char *id);
 /* Make a record with the history of `old`, which may be NULL. */

@@ -17,6 +17,16 @@ static bool is_mounted(const char *mount_point)
     return program_run(PROGRAM_ARGV("mountpoint", "-q", mount_point), NULL, NULL, why) == 0;
 }
 
+static void name_disk(const char *mount_point, char ret[VS_WHY_BYTES])
+{
+    char disk[MIRROR_DISK_NAME_BYTES];
+
+    if (mirror_name_disk(mount_point, disk))
+        snprintf(ret, VS_WHY_BYTES, "%.100s (%.300s)", disk, mount_point);
+    else
+        snprintf(ret, VS_WHY_BYTES, "%.300s", mount_point);
+}
+
 int mirror_turn_begin(struct mirror_turn *t)
 {
     const char *mount_point = t->mount_point;
@@ -35,23 +45,9 @@ int mirror_turn_begin(struct mirror_turn *t)
     if (!is_mounted(mount_point) &&
         program_run(PROGRAM_ARGV("mount", mount_point), NULL, NULL, why) < 0)
         return cli_fail("%s", why);
+    name_disk(mount_point, t->disk);
     t->namespace = open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC);
     return t->namespace < 0 ? cli_fail("/proc/self/ns/mnt: %s", strerror(errno)) : 0;
-}
-
-static void name_disk(const char *source, const char *mount_point, char ret[VS_WHY_BYTES])
-{
-    CLI_AUTO_JSON struct vs_json *records = NULL;
-    char mount[CLI_PATH_BYTES];
-    const char *disk;
-
-    if (cli_mount_of(source, mount))
-        records = mirror_records(mount);
-    disk = vs_json_get_text(mirror_record_find(records, "destination", mount_point), "disk");
-    if (disk != NULL)
-        snprintf(ret, VS_WHY_BYTES, "%.100s (%.300s)", disk, mount_point);
-    else
-        snprintf(ret, VS_WHY_BYTES, "%.300s", mount_point);
 }
 
 static bool unmount_disk(const struct mirror_turn *t)
@@ -68,14 +64,13 @@ void mirror_turn_end(struct mirror_turn *t, int code)
     const bool is_complete = code == 0 || code == CLI_DEGRADED;
     /* A disk that stays connected would otherwise cause a message every night. */
     const bool is_nightly = getenv("TRIGGER_UNIT") != NULL;
-    char disk[VS_WHY_BYTES], sentence[VS_WHY_BYTES], why[VS_WHY_BYTES];
+    char sentence[VS_WHY_BYTES], why[VS_WHY_BYTES];
     bool is_unmounted;
 
-    name_disk(t->source, t->mount_point, disk);
     is_unmounted = unmount_disk(t);
     vs_cleanup_fd(&t->namespace);
     snprintf(sentence, sizeof(sentence), "has %s its backup on the disk %.500s. %s",
-             is_complete ? "completed" : "NOT completed", disk,
+             is_complete ? "completed" : "NOT completed", t->disk,
              is_unmounted ? "You can unplug it." : "It is still in use, so do not unplug it.");
     (void)cli_fail("the library %s", sentence);
     if ((!is_nightly || !is_complete) && settings_notify("mirror", sentence, why) < 0)

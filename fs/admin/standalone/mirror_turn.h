@@ -4,11 +4,14 @@
 #ifndef VS_FS_ADMIN_STANDALONE_MIRROR_TURN_H
 #define VS_FS_ADMIN_STANDALONE_MIRROR_TURN_H
 
+#include "common/base/err.h"
+
 #define MIRROR_TURN_ABSENT (-1) /* The disk is not connected, which is no fault. */
 
 struct mirror_turn {
-    const char *source, *mount_point; /* set by the caller */
-    int namespace; /* of the mount, which the run of an encrypted mirror leaves */
+    const char *mount_point; /* set by the caller */
+    char disk[VS_WHY_BYTES]; /* its name, from before the run, during which it may be pulled */
+    int namespace;           /* of the mount, which the run of an encrypted mirror leaves */
 };
 
 /* Returns the exit code, or MIRROR_TURN_ABSENT. Only 0 is followed by mirror_turn_end(). */

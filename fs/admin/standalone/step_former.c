@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/rand.h"
 #include "common/os/dir.h"
+#include "common/os/mount_table.h"
 #include "common/os/text_file.h"
 #include "fs/admin/host/machine_record.h"
 #include "fs/admin/standalone/impl.h"
@@ -199,10 +200,29 @@ static bool is_mirror_of_setup(const struct standalone *s, const struct vs_json 
            former_text(s->former, "mirror")[0] != '\0';
 }
 
+static bool takes_turns(const struct vs_json *mirror)
+{
+    return standalone_has_word(former_text(mirror, "options"), "--take-turns");
+}
+
+static bool is_absent_turn(const struct vs_json *mirror)
+{
+    return takes_turns(mirror) && !mount_table_fstab_has(path_of(mirror, "dest"));
+}
+
+/* The disks that are connected get the first mount points, whichever they had before. */
+static bool is_run_by_setup_now(const struct standalone *s, const struct vs_json *mirror)
+{
+    return !is_mirror_of_setup(s, mirror) && takes_turns(mirror) &&
+           strcmp(path_of(mirror, "dest"), s->answers.mirror) == 0;
+}
+
 static bool is_mirror_usable(const struct standalone *s, const struct vs_json *mirror)
 {
     const char *options = former_text(mirror, "options");
 
+    if (is_absent_turn(mirror) || is_run_by_setup_now(s, mirror))
+        return false;
     if (is_mirror_of_setup(s, mirror) && strcmp(path_of(mirror, "dest"), s->answers.mirror) != 0)
         return false;
     return former_word(mirror, "name")[0] != '\0' && path_of(mirror, "source")[0] != '\0' &&
@@ -297,6 +317,18 @@ static void print_item(const char *kind, const char *name, const char *remark)
     standalone_print_line("former", "%s %s%s", kind, name, remark);
 }
 
+static void mirror_print_plan(const struct standalone *s, const struct vs_json *mirror,
+                              const char *missing)
+{
+    const bool is_back = is_mirror_usable(s, mirror);
+
+    if (is_absent_turn(mirror))
+        print_item("mirror", "disk is absent",
+                   "; connect it, and run setup again to let it take turns");
+    else if (!is_run_by_setup_now(s, mirror) && (!is_mirror_of_setup(s, mirror) || !is_back))
+        print_item("mirror to", former_text(mirror, "dest"), is_back ? "" : missing);
+}
+
 static void former_print_plan(const struct standalone *s)
 {
     const char *missing = " is not restored; add it by hand";
@@ -307,9 +339,7 @@ static void former_print_plan(const struct standalone *s)
         if (!is_chosen_again(option) && !is_restored(s, option))
             print_item("option", former_text(option, "name"), missing);
     FOR_EACH (mirror, s, "mirrors")
-        if (!is_mirror_of_setup(s, mirror) || !is_mirror_usable(s, mirror))
-            print_item("mirror to", former_text(mirror, "dest"),
-                       is_mirror_usable(s, mirror) ? "" : missing);
+        mirror_print_plan(s, mirror, missing);
     former_share_print_plan(s);
     FOR_EACH (user, s, "web_users")
         if (!is_person(user) && strcmp(former_text(user, "name"), s->answers.user) != 0)

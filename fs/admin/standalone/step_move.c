@@ -35,7 +35,7 @@ static void move_print_plan(const struct standalone *s)
         standalone_print_line(
             "move", "keeps the files of %u disk%s; moving their %s in takes about %s", count,
             count == 1 ? "" : "s", cli_size(bytes, size),
-            time_span_text(copy_estimate_seconds(bytes, COPY_PASSES_IN_PLACE, count), span));
+            time_span_text(copy_estimate_seconds(bytes, COPY_PASSES_IN_PLACE, count) + 1, span));
     else
         standalone_print_line("move", "keeps the files that are on the library's disks");
     standalone_print_line("", "a file is UNPROTECTED until it has moved; old parity is invalid");

@@ -2,6 +2,7 @@
 #include "fs/mount/fuse/listing.h"
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/codec.h"
 #include "fs/mount/fuse/xattr_crypt.h"
 #include "fs/mount/inbox/inbox.h"
 #include "fs/mount/inode/provisional.h"
@@ -17,31 +18,97 @@
 
 static_assert(MIRRORS_IDENTITY_BYTES <= LISTING_TEXT_BYTES, "a record takes an identity");
 
-struct live_listing {
-    bool wants_origins;
-    struct ns_attr root;
-    struct vs_buf *records;
-};
+/* ---- the extended attributes of a page (META_READDIR_XATTRS) ---- */
 
-/* ---- the library ---- */
-
-struct xattr_source {
-    struct vsfs *fs;
+struct xattr {
     uint64_t ino;
+    const uint8_t *name, *value;
+    size_t name_len, value_len;
 };
+
+struct xattr_page {
+    struct xattr *all; /* ascending by inode */
+    size_t count, cap;
+};
+
+struct file_xattrs {
+    const struct crypt_key *key;
+    const struct xattr *first, *end;
+};
+
+static int xattr_page_parse(const struct vs_buf *bytes, struct xattr_page *ret)
+{
+    struct vs_rd rd = vs_rd_init(bytes->data, bytes->len);
+
+    for (ret->count = 0; rd.err == 0 && vs_rd_left(&rd) > 0; ret->count++) {
+        struct xattr *x;
+
+        if (vs_array_room(ret->all, ret->count, ret->cap) < 0)
+            return -ENOMEM;
+        x = &ret->all[ret->count];
+        x->ino = vs_rd_u64(&rd);
+        x->name = vs_rd_blob(&rd, NS_XATTR_NAME_BYTES_MAX, &x->name_len);
+        x->value = vs_rd_blob(&rd, NS_XATTR_VALUE_BYTES_MAX, &x->value_len);
+    }
+    return vs_rd_done(&rd);
+}
+
+static int compare_xattr(const void *ino, const void *xattr)
+{
+    const uint64_t x = *(const uint64_t *)ino, y = ((const struct xattr *)xattr)->ino;
+
+    return (x > y) - (x < y);
+}
+
+/* False: the page has none of this inode. */
+static bool xattr_page_find(const struct xattr_page *p, uint64_t ino, struct file_xattrs *ret)
+{
+    ret->first = ret->end =
+        p->count > 0 ? bsearch(&ino, p->all, p->count, sizeof(*p->all), compare_xattr) : NULL;
+    if (ret->first == NULL)
+        return false;
+    while (ret->first > p->all && ret->first[-1].ino == ino)
+        ret->first--;
+    while (ret->end < p->all + p->count && ret->end->ino == ino)
+        ret->end++;
+    return true;
+}
+
+static int list_xattrs(const struct file_xattrs *file, struct vs_buf *ret)
+{
+    struct vs_wr w = vs_wr_init(ret, NS_XATTR_LIST_BYTES_MAX);
+
+    for (const struct xattr *x = file->first; x != file->end; x++) {
+        vs_wr_bytes(&w, x->name, x->name_len);
+        vs_wr_u8(&w, 0);
+    }
+    return w.err;
+}
 
 static int get_xattr(void *arg, const char *name, struct vs_buf *value)
 {
-    const struct xattr_source *file = arg;
-    struct meta_req q = {
-        .op = META_GETXATTR, .ino = file->ino, .name = name, .name_len = strlen(name)
-    };
-    const int r = meta_call(file->fs->meta, &q);
+    const struct file_xattrs *file = arg;
 
-    vs_buf_close(value);
-    *value = q.bytes;
-    return r < 0 ? r : xattr_decrypt(file->fs->key, name, value);
+    for (const struct xattr *x = file->first; x != file->end; x++) {
+        int r;
+
+        if (x->name_len != strlen(name) || memcmp(x->name, name, x->name_len) != 0)
+            continue;
+        value->len = 0;
+        r = vs_buf_append(value, x->value, x->value_len, NS_XATTR_VALUE_BYTES_MAX);
+        return r < 0 ? r : xattr_decrypt(file->key, name, value);
+    }
+    return -ENODATA;
 }
+
+/* ---- the library ---- */
+
+struct live_listing {
+    bool wants_origins;
+    struct ns_attr root;
+    struct xattr_page xattrs;
+    struct vs_buf *records;
+};
 
 /* A directory may have settings without an attribute, and its uncommitted names change its time. */
 static bool can_describe(struct vsfs *fs, const struct ns_attr *a)
@@ -64,11 +131,15 @@ static bool can_describe(struct vsfs *fs, const struct ns_attr *a)
 static int describe_file(struct vsfs *fs, const struct live_listing *l, const struct ns_attr *a,
                          struct listing_record *ret, char ret_text[LISTING_TEXT_BYTES])
 {
-    struct meta_req names = { .op = META_LISTXATTR, .ino = a->ino };
-    int r = 0;
+    struct file_xattrs xattrs = { .key = fs->key };
+    struct vs_buf names = { 0 };
+    int r;
 
     if (!can_describe(fs, a))
         return -EBUSY;
+    if ((a->flags & (NS_F_XATTRS | NS_F_ACLS)) != 0 &&
+        !xattr_page_find(&l->xattrs, a->ino, &xattrs))
+        return -E2BIG;
     *ret = (struct listing_record){ .ino = a->ino,
                                     .size = a->size,
                                     .data_bytes = a->data_bytes,
@@ -78,13 +149,11 @@ static int describe_file(struct vsfs *fs, const struct live_listing *l, const st
                                     .uid = a->uid,
                                     .gid = a->gid,
                                     .nlink = a->nlink };
-    if ((a->flags & (NS_F_XATTRS | NS_F_ACLS)) != 0)
-        r = meta_call(fs->meta, &names);
+    r = list_xattrs(&xattrs, &names);
     if (r == 0)
-        r = listing_digest_xattrs((const char *)names.bytes.data, names.bytes.len, get_xattr,
-                                  &(struct xattr_source){ fs, a->ino }, ret->xattrs,
-                                  l->wants_origins ? ret_text : NULL);
-    vs_buf_close(&names.bytes);
+        r = listing_digest_xattrs((const char *)names.data, names.len, get_xattr, &xattrs,
+                                  ret->xattrs, l->wants_origins ? ret_text : NULL);
+    vs_buf_close(&names);
     if (!l->wants_origins)
         mirrors_format_identity(&l->root, a->ino, a, ret_text);
     return r;
@@ -97,13 +166,11 @@ static const char *name_of(const struct ns_dirent *e, char ret[NS_NAME_BYTES_MAX
     return ret;
 }
 
-static int add_live_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *e, void *arg)
+static int add_live_name(struct vsfs *fs, const struct live_listing *l, const struct ns_dirent *e)
 {
-    const struct live_listing *l = arg;
     char name[NS_NAME_BYTES_MAX + 1], text[LISTING_TEXT_BYTES];
     struct listing_record file;
 
-    (void)dir;
     if (describe_file(fs, l, &e->attr, &file, text) < 0)
         return listing_append(l->records, NULL, "", name_of(e, name));
     return listing_append(l->records, &file, text, name_of(e, name));
@@ -111,11 +178,27 @@ static int add_live_name(struct vsfs *fs, uint64_t dir, const struct ns_dirent *
 
 static int list_stored(struct vsfs *fs, const struct listing_request *q, struct vs_buf *ret)
 {
+    VS_AUTO_FREE struct ns_dirent *names = malloc(PAGE_NAMES * sizeof(*names));
     struct meta_req root = { .op = META_GETATTR, .ino = NS_INO_ROOT };
-    const int r = meta_call(fs->meta, &root);
-    struct live_listing l = { q->wants_origins != 0, root.attr, ret };
+    struct meta_req page = { .op = META_READDIR_XATTRS,
+                             .ino = snapshot_ino(q->directory),
+                             .with_attr = true,
+                             .dirents = names,
+                             .dirents_max = PAGE_NAMES };
+    int r = names != NULL ? meta_call(fs->meta, &root) : -ENOMEM;
+    struct live_listing l = { .wants_origins = q->wants_origins != 0,
+                              .root = root.attr,
+                              .records = ret };
 
-    return r < 0 ? r : vsfs_each_name(fs, snapshot_ino(q->directory), true, add_live_name, &l);
+    while (r == 0 && (r = meta_call(fs->meta, &page)) == 0 && page.dirents_count > 0) {
+        r = xattr_page_parse(&page.bytes, &l.xattrs);
+        for (uint32_t i = 0; r == 0 && i < page.dirents_count; i++)
+            r = add_live_name(fs, &l, &names[i]);
+        page.cookie = names[page.dirents_count - 1].cookie;
+    }
+    free(l.xattrs.all);
+    vs_buf_close(&page.bytes);
+    return r;
 }
 
 static int list_live(struct vsfs *fs, const struct listing_request *q, struct vs_buf *ret)

@@ -3,10 +3,10 @@
 #include "fs/mount/jobs/store_watch.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
-#include "common/os/waiter.h"
 #include "common/os/worker.h"
 #include "fs/mount/point/mount_unit.h"
 #include "meta/fence/id_fence.h"
+#include "node/store/store_call.h"
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -106,16 +106,6 @@ static void watch_check(struct store_watch *w, bool say)
     }
 }
 
-struct verify {
-    struct store_stat stat;
-    struct waiter waiter;
-};
-
-static void verify_done(struct store_stat *s)
-{
-    waiter_wake(&vs_container_of(s, struct verify, stat)->waiter);
-}
-
 /* In a cluster the leader of the metadata replicas repairs (meta/daemon/care.h). It learns of
  * damage from the nodes. So let the nodes check the fragments that readers of this mount have found
  * wrong. */
@@ -124,14 +114,13 @@ static void watch_let_nodes_verify(struct vsfs *fs)
     struct bad_frag bad;
 
     while (fs->heal == NULL && bad_frags_take(&fs->stores.bad_frags, &bad)) {
-        struct verify v = { .stat = { .key = bad.key, .verify = true, .done = verify_done },
-                            .waiter = WAITER_INIT };
+        struct store_call verify = { .stat = { .key = bad.key, .verify = true } };
         struct chunk_store *store = store_set_get(&fs->stores, bad.node);
 
         if (store == NULL)
             continue;
-        chunk_store_stat(store, &v.stat);
-        waiter_wait(&v.waiter);
+        store_call_stat(&verify, store);
+        store_call_wait(&verify);
     }
 }
 

@@ -33,9 +33,12 @@ struct meta_copy {
     struct meta_tail *tail;
     _Atomic unsigned failures;      /* number since the newest copy; only the first one is logged */
     _Atomic bool has_await_expired; /* the last call of meta_copy_await() has waited in vain */
+    _Atomic bool is_copying;
+    _Atomic bool has_copied; /* since the start */
+    _Atomic bool is_hurried; /* meta_copy_compact() waits */
+    _Atomic uint64_t bytes;  /* size of the newest copy */
     /* Only the periodic run uses the fields from here on. */
     int64_t next_ns;           /* monotonic time before which no copy is made */
-    uint64_t bytes;            /* size of the newest copy */
     uint64_t slot;             /* last slot of the journal that it has */
     unsigned up_count;         /* number of stores that were up at the last failure */
     unsigned usable;           /* number of failure domains that accepted data then */
@@ -316,6 +319,7 @@ static void copy_now(struct meta_copy *m)
         return;
     }
     m->failures = 0;
+    m->has_copied = true;
     m->draining = draining;
     m->was_for_loss = m->lost > m->lost_before;
     m->lost_before = m->lost;
@@ -369,6 +373,18 @@ static bool copy_has_old_keys(const struct meta_copy *m, const struct meta_tail_
     return t->keys_slot > m->slot;
 }
 
+static bool log_is_long(struct meta_copy *m, const struct meta_tail_state *t)
+{
+    return t->is_complete && t->stored > META_COPY_TAIL_BYTES && t->stored > 2 * copy_bytes(m);
+}
+
+/* A mount that lasts for seconds cannot wait for a count to say whether its log has lost a record.
+ */
+static bool needs_compacting(struct meta_copy *m, const struct meta_tail_state *t)
+{
+    return log_is_long(m, t) || (!m->has_copied && meta_copy_may_lack_fragments(m->fs));
+}
+
 /* Say whether the pause after the last attempt ends early. */
 static bool copy_is_urgent(struct meta_copy *m, const struct meta_tail_state *t)
 {
@@ -386,6 +402,8 @@ static bool copy_is_due(struct meta_copy *m, const struct meta_tail_state *t)
 {
     const int64_t now_ns = vs_now_ns(&vs_clock_system);
 
+    if (m->is_hurried && m->failures == 0 && needs_compacting(m, t))
+        return true;
     if (now_ns < m->next_ns && !copy_is_urgent(m, t))
         return false;
     if (copy_has_old_keys(m, t) || copy_may_be_damaged(m))
@@ -394,9 +412,7 @@ static bool copy_is_due(struct meta_copy *m, const struct meta_tail_state *t)
         return true;
     if (!t->is_complete)
         return t->is_missed || now_ns - t->since_ns >= META_COPY_REST_S * VS_NS_PER_S;
-    if (t->lacks_effects)
-        return true;
-    return t->stored > META_COPY_TAIL_BYTES && t->stored > 2 * copy_bytes(m);
+    return t->lacks_effects || log_is_long(m, t);
 }
 
 static void copy_turn(struct vs_worker *p)
@@ -408,8 +424,29 @@ static void copy_turn(struct vs_worker *p)
         return;
     if (vs_now_ns(&vs_clock_system) >= m->check_ns)
         copy_check(m);
-    if (copy_is_due(m, &t))
-        copy_now(m);
+    if (!copy_is_due(m, &t))
+        return;
+    m->is_copying = true;
+    copy_now(m);
+    m->is_copying = m->is_hurried = false;
+}
+
+bool meta_copy_compact(struct meta_copy *m, int64_t timeout_ns)
+{
+    const int64_t until_ns = vs_now_ns(&vs_clock_system) + timeout_ns;
+
+    for (;;) {
+        const struct meta_tail_state t = meta_tail_state(m->tail);
+        const bool is_due = m->failures == 0 && copy_is_allowed(m, &t) && needs_compacting(m, &t);
+
+        if (!is_due && !m->is_copying)
+            return true;
+        if (vs_now_ns(&vs_clock_system) >= until_ns)
+            return false;
+        if (is_due && !atomic_exchange(&m->is_hurried, true))
+            vs_worker_wake(&m->turn, 0);
+        usleep(AWAIT_PAUSE_US_MAX);
+    }
 }
 
 /* ---- start and stop ---- */

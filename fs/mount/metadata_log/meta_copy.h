@@ -44,6 +44,10 @@ int meta_copy_start(struct meta_copy **ret, struct vsfs *fs);
 /* Write the changes that the stores do not have yet, and stop. NULL is allowed. */
 void meta_copy_stop(struct meta_copy *m);
 
+/* Replace a log that is long, or may have lost a record, by a snapshot without the usual pause.
+ * Wait until no snapshot is being written. False: the time is over. */
+bool meta_copy_compact(struct meta_copy *m, int64_t timeout_ns);
+
 /* Return for how many ms the stores have not had a change of the metadata; 0 if they have all. This
  * blocks. */
 int64_t meta_copy_lag_ms(struct meta_copy *m);

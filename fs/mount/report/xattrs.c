@@ -4,6 +4,7 @@
 #include "common/base/err.h"
 #include "fs/mount/folders/setting.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/metadata_log/lost_lists.h"
 #include "fs/mount/report/damage.h"
 #include "fs/mount/report/mirrors.h"
 #include "fs/mount/report/safe.h"
@@ -184,6 +185,23 @@ static int xattr_damage(struct vsfs *fs, const struct file_info *i, struct vs_bu
     return text == NULL ? -ENOMEM : xattr_text(ret, text);
 }
 
+/* Whether a salvage would lack a part of the file. No bucket is asked. */
+static int xattr_has_loss(struct vsfs *fs, const struct file_info *i, struct vs_buf *ret)
+{
+    int r = lost_lists_in_file(fs, i->attr.ino);
+
+    for (size_t n = 0; r == 0 && n < i->chunk_count; n++)
+        r = i->states[n] == FILE_CHUNK_LOST;
+    return r < 0 ? r : xattr_text(ret, r > 0 ? "yes" : "no");
+}
+
+static int xattr_has_lost_list(struct vsfs *fs, struct vs_buf *ret)
+{
+    const int r = lost_lists_in_library(fs);
+
+    return r < 0 ? r : xattr_text(ret, r > 0 ? "yes" : "no");
+}
+
 static int xattr_identity(struct vsfs *fs, uint64_t ino, struct vs_buf *ret)
 {
     char text[MIRRORS_IDENTITY_BYTES];
@@ -252,6 +270,7 @@ static const struct {
     { "created", 0, NULL, xattr_created },
     { "views", 0, NULL, xattr_views },
     { "damage", FILE_INFO_CHECKED, NULL, xattr_damage },
+    { "has_loss", FILE_INFO_PLACES, NULL, xattr_has_loss },
 };
 
 int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *ret)
@@ -273,6 +292,8 @@ int xattrs_get(struct vsfs *fs, uint64_t ino, const char *name, struct vs_buf *r
         return xattr_settings(fs, ino, settings_of_library, ret);
     if (strcmp(rest, "mirrors") == 0)
         return xattr_mirrors(fs, ret);
+    if (strcmp(rest, "has_lost_list") == 0 && fs->opt.is_backup) /* Others have many users. */
+        return xattr_has_lost_list(fs, ret);
     if (strncmp(rest, DIGEST_PREFIX, strlen(DIGEST_PREFIX)) == 0)
         return xattr_digest(fs, ino, rest + strlen(DIGEST_PREFIX), ret);
     for (size_t n = 0; n < sizeof(xattr_table) / sizeof(xattr_table[0]); n++) {

@@ -2,6 +2,7 @@
 #include "fs/mount/trash/admin.h"
 #include "common/base/err.h"
 #include "common/base/log.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/trash/keeper/trash_alarms.h"
 #include "fs/mount/trash/keeper/trash_keeper.h"
 #include "fs/mount/trash/keeper/trash_policy.h"
@@ -239,6 +240,7 @@ int trash_admin_catch_up(struct plan *p, struct vs_json *response)
     if (p->q->running_s < 0 || p->q->running_s > CLOCK_WITNESS_S_MAX / 2)
         return -EINVAL;
     if (!trash_keeper_catch_up(p->fs->trash, p->q->running_s, CATCH_UP_WAIT_NS) ||
+        (p->fs->copy != NULL && !meta_copy_compact(p->fs->copy, CATCH_UP_WAIT_NS)) ||
         (p->fs->collect != NULL && collect_drain(p->fs->collect, CATCH_UP_WAIT_NS) == -ETIMEDOUT))
         vs_json_set_bool(response, "is_collecting", true);
     return 0;

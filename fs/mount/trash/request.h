@@ -17,11 +17,11 @@ enum trash_verb {
     TRASH_EMPTY = 5,
     TRASH_CONFIG = 6,
     TRASH_POLICY = 7,
-    TRASH_DISCARD = 8,      /* delete a name whose file was exported, past the trash */
+    TRASH_DISCARD = 8,      /* delete a name whose file has a full copy, past the trash */
     TRASH_CLOCK = 9,        /* the present time is right, although the log has later ones */
     TRASH_EXPECT = 10,      /* a mirror is about to delete this file, as its source has */
     TRASH_UNDO_DAMAGE = 11, /* like UNDO, but only for the files of the alarm */
-    TRASH_CATCH_UP = 12,    /* expire as if the library had run for `running_s` in all */
+    TRASH_CATCH_UP = 12,    /* expire as if it had run for `running_s`, and free the space */
 };
 
 struct trash_request {

@@ -251,7 +251,7 @@ int repacker_start(struct repacker **ret, struct vsfs *fs)
     r->fs = fs;
     r->repack.progress = on_progress;
     r->walk_pause_ns = WALK_PAUSE_NS_MIN;
-    if (fs->key != NULL && !fs->opt.read_only)
+    if (fs->key != NULL && !fs->opt.read_only && !fs->opt.is_backup) /* That never was plain. */
         r->walk_due_ns = vs_now_ns(&vs_clock_system);
     vs_list_init(&r->queue);
     pthread_mutex_init(&r->lock, NULL);

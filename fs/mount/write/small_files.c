@@ -1,7 +1,7 @@
 /* small_files: see the header. */
 #include "fs/mount/write/small_files.h"
 #include "common/base/log.h"
-#include "meta/names/small_files.h"
+#include "meta/client/small_files.h"
 #include <string.h>
 
 #define REFRESH_BYTES (UINT64_C(256) << 10)

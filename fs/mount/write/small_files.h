@@ -1,5 +1,5 @@
 /* small_files: a mount's copy of the decision whether new small files go to the nodes
- * (meta/names/small_files.h). It is renewed as such files are written, so an idle mount sends no
+ * (meta/client/small_files.h). It is renewed as such files are written, so an idle mount sends no
  * request for it.
  *
  * Failure: the last decision stays. Threads: any that may wait for the metadata. */

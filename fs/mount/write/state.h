@@ -31,7 +31,7 @@
 #include "fs/mount/write/partial.h"
 #include "fs/mount/write/staging.h"
 #include "fs/mount/write/wfile.h"
-#include "meta/names/small_files.h"
+#include "meta/client/small_files.h"
 
 #define WFILE_BYTES_MAX         ((uint64_t)INT64_MAX)
 #define WFILE_HOLE_BYTES_MIN    (64u << 10) /* A shorter gap costs less as zeros than as a hole. */

@@ -117,6 +117,17 @@ mirror 0 .verified 5 --verify "$home" "$bucket-2"
 
 echo "== a library that has lost this state adopts its backup"
 rm -r "$home.data/mirrors"
+# shows_no_sheet MESSAGE ARGUMENT...
+shows_no_sheet() {
+    rm -f "$WORK/shown"
+    refute terminal log="$WORK/shown" see=vstackfs: -- "$VSTACKFS" mirror "$home" "${@:2}"
+    grep -F -e "$1" "$WORK/shown"
+    refute grep 'Recovery sheet\.' "$WORK/shown"
+}
+shows_no_sheet 'continue it with --adopt' "$bucket-2" "${access[@]}"
+vs_refused 'cannot read the backup' mirror --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/key"
+shows_no_sheet 'continue it with --adopt' "$bucket-2" "${access[@]}"
+shows_no_sheet "$WORK/other.key" "$bucket-3" --endpoint "$ENDPOINT" --credentials "$WORK/other.key"
 mirror 0 '[.copied, .removed]' '[0,0]' --adopt "$home" "$bucket-2" "${access[@]}" --key-file "$WORK/other.key"
 
 echo "== that complete run has ended the deletion hold; the library can be mounted by hand"

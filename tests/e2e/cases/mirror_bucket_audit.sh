@@ -32,7 +32,7 @@ lose_film
 mirror 3 '[.complete, .copied, (.damaged[].path | sub(".*/"; ""))]' '[true,1,"film"]' "$home" "$bucket"
 mirror 0 .copied 0 "$home" "$bucket"
 new_library "$home"
-mirror 0 .restore.copied 1 --restore --force "$bucket" "$home" "${access[@]}" # The damaged copy stays lost.
+mirror 0 .restore.copied 1 --restore "$bucket" "$home" "${access[@]}"
 same "$WORK/film" "$home/film"
 find "$CASE_DIR/s3/films" -type f -size +1000k -delete
 

@@ -79,6 +79,27 @@ for disk in /mnt/mirror{,2}; do
 done
 equal "mirrors" "$(nas_status '.mirrors | length')" 2
 
+echo "== and one of them, while the other is away"
+all_disks=$VSTACK_TEST_DISKS away=$(nas lsblk -npo PKNAME "$(nas findmnt --fstab --evaluate -no SOURCE /mnt/mirror)")
+VSTACK_TEST_DISKS=$(xargs -n 1 <<<"$all_disks" | grep -vxF "$away" | xargs)
+nas_install third
+nas install -m 600 /case/password /root/key
+exits 3 nas_dialog 'see=Mount these disks?' 'key=y\n'
+nas vstackfs recover --yes --key-file /root/key
+nas_setup --key-file /root/key --alert-url-file /case/url --mirror /mnt/mirror
+says 'mirror disk is absent'
+equal timers "$(nas sh -c 'cd /etc/systemd/system/timers.target.wants; echo vstack-mirror*')" vstack-mirror@main.timer
+nas vstackfs gc --yes
+nas xfs_io -c 'label -s blue' /mnt/mirror
+connect /mnt/mirror
+last_notice | finds -F "has completed its backup on the disk blue (/mnt/mirror)"
+VSTACK_TEST_DISKS=$all_disks
+nas_plug_disks
+nas_setup --mirror "$away" --take-turns
+await "$PATIENCE_S" is_idle
+connect /mnt/mirror2
+equal "mirrors" "$(nas_status '[.mirrors[].destination] | sort | join(" ")')" '/mnt/mirror /mnt/mirror2'
+
 echo "== a bucket"
 nas sh -c 'umask 077; printf "[default]\naws_access_key_id = testkey\naws_secret_access_key = testsecret\n" >/root/s3-keys; mkdir /root/s3'
 nas systemd-run --quiet python3 /case/s3_server.py --id s3 --listen 127.0.0.1:9000 --data /root/s3

@@ -55,7 +55,7 @@ says 'DATA-0001 +xfs, "disk1": 4 files, 4.0 MiB \(Shows\)'
 says 'PARITY-1002 +ext4: 1 file, .* \(snapraid.parity\)'
 says 'PARITY-1002 is not erased'
 exits 1 nas_dialog "${choices[@]}" "${services[@]}" 'key=\n'
-says 'move +keeps the files of 3 disks; .* takes about'
+says 'move +keeps the files of 3 disks; .* takes about [1-9]'
 says UNPROTECTED
 exits 1 nas_setup --disk=/dev/disk/by-id/{data1,data2,data3,parity1}
 says 'cannot use PARITY-1001'

@@ -317,19 +317,27 @@ static void times_are_found_after_a_clock_was_ahead(void **state)
     assert_in_range(state_now().indexed.latest.s, right_s, f->now.s + 100);
 }
 
+#define FEW_RECORDS  30
+#define MANY_RECORDS 100
+
 /* A snapshot must not take a record that has just expired for a change that was never made. */
 static void an_expiry_during_a_search_is_an_error(void **state)
 {
+    /* A few records take one request; more take one for the index, and one for the records. */
+    static const struct {
+        unsigned records, request;
+    } cases[] = { { FEW_RECORDS, 1 }, { MANY_RECORDS, 1 }, { MANY_RECORDS, 2 } };
+
     (void)start(state, 0);
-    for (size_t request = 1; request <= 2; request++) {
+    for (size_t n = 0; n < sizeof(cases) / sizeof(cases[0]); n++) {
         struct trash_index *index = trash_index_new(&library.client);
         const uint64_t from = state_now().next_seq;
         struct trash_events found = { 0 };
         struct trash_window w;
 
-        log_records(30);
+        log_records(cases[n].records);
         assert_int_equal(trash_index_update(index, &w), 0);
-        library.expiring_request = library.requests + request;
+        library.expiring_request = library.requests + cases[n].request;
         assert_int_equal(trash_index_find(index, TRASH_BY_DIR, library.dirs[0], NULL, from, &found),
                          -ESTALE);
         trash_index_free(index);
@@ -358,17 +366,38 @@ static void a_search_is_repeated_only_after_the_log_has_changed(void **state)
     from = state_now().next_seq;
     assert_int_equal(trash_index_update(index, &w), 0);
     assert_int_equal(count_events(index, from, 0), 0);
-    log_records(30);
-    for (unsigned round = 0; round < 2; round++) {
+    for (unsigned round = 0; round < 4; round++) {
+        if (round % 2 == 0)
+            log_records(round == 0 ? FEW_RECORDS : MANY_RECORDS);
         assert_int_equal(trash_index_update(index, &w), 0);
         library.requests = 0;
         assert_int_equal(count_events(index, from, 0), 1);
-        assert_int_equal(library.requests == 0, round == 1);
+        assert_int_equal(library.requests == 0, round % 2 == 1);
     }
     apply(trash_op_empty(UINT64_MAX));
     assert_int_equal(trash_index_update(index, &w), 0);
     (void)count_events(index, from, -ESTALE);
     trash_index_free(index);
+}
+
+static void a_few_records_answer_every_search_with_one_request(void **state)
+{
+    struct trash_events found = { 0 };
+    struct trash_index *index;
+    struct trash_window w;
+    uint64_t from;
+
+    (void)start(state, 0);
+    index = trash_index_new(&library.client);
+    from = state_now().next_seq;
+    log_records(FEW_RECORDS);
+    assert_int_equal(trash_index_update(index, &w), 0);
+    library.requests = 0;
+    for (uint64_t ino = 1; ino < 1000; ino++)
+        assert_int_equal(trash_index_find(index, TRASH_BY_INODE, ino, NULL, from, &found), 0);
+    assert_int_equal(library.requests, 1);
+    trash_index_free(index);
+    free(found.v);
 }
 
 /* ---- large lookups ---- */
@@ -439,6 +468,7 @@ int main(void)
         NSF_TEST(times_are_found_after_a_clock_was_ahead),
         NSF_TEST(an_expiry_during_a_search_is_an_error),
         NSF_TEST(a_search_is_repeated_only_after_the_log_has_changed),
+        NSF_TEST(a_few_records_answer_every_search_with_one_request),
         NSF_TEST(a_lookup_spans_pages_and_requests),
         NSF_TEST(malformed_requests_are_refused),
     };

@@ -200,7 +200,7 @@ static void assert_asked(const struct asker *a, const struct meta_wire_asked *q)
         assert_int_equal(r->name_len, 9);
         assert_memory_equal(r->name, "user.name", 9);
     }
-    if (r->op == META_READDIR) {
+    if (r->op == META_READDIR || r->op == META_READDIR_XATTRS) {
         assert_int_equal(r->cookie, 17);
         assert_true(r->with_attr);
         assert_int_equal(r->dirents_max, 4);
@@ -245,7 +245,7 @@ static void assert_answered(const struct asker *a, const struct meta_req *want)
     const struct meta_req *r = &a->req;
     bool bytes = r->op == META_CONTENT || r->op == META_MEDIA || r->op == META_VIEWS ||
                  r->op == META_GETXATTR || r->op == META_LISTXATTR || r->op == META_SNAPSHOT ||
-                 r->op == META_OPEN || meta_op_feed(r->op);
+                 r->op == META_OPEN || r->op == META_READDIR_XATTRS || meta_op_feed(r->op);
     bool attr = r->op == META_LOOKUP || r->op == META_GETATTR || r->op == META_CONTENT ||
                 r->op == META_MEDIA || r->op == META_VIEWS || r->op == META_OPEN;
 
@@ -258,7 +258,7 @@ static void assert_answered(const struct asker *a, const struct meta_req *want)
     assert_int_equal(r->bytes.len, bytes ? 10 : 0);
     if (bytes)
         assert_memory_equal(r->bytes.data, "some bytes", 10);
-    if (r->op == META_READDIR) {
+    if (r->op == META_READDIR || r->op == META_READDIR_XATTRS) {
         assert_int_equal(r->dirents_count, 2);
         for (uint32_t i = 0; i < 2; i++)
             assert_same_dirent(&a->dirents[i], &want->dirents[i]);

@@ -119,6 +119,91 @@ static void a_listing_has_attributes_or_only_numbers_and_types(void **state)
     assert_int_equal(d[1].attr.size, 5);
 }
 
+/* Each file gets its name as content and as an attribute, except every third. */
+static uint64_t numbered_file(struct nsf *f, uint64_t dir, unsigned n)
+{
+    char name[16];
+    uint64_t ino;
+
+    snprintf(name, sizeof(name), "%u", n);
+    ino = (uint64_t)nsf_file(f, dir, name, name);
+    if (n % 3 != 0)
+        assert_int_equal(nsf_setxattr(f, ino, "user.name", name, 0), 0);
+    return ino;
+}
+
+static void a_page_has_only_its_own_inodes_however_they_are_spread(void **state)
+{
+    static const unsigned own[] = { 1, 2, 3, 5, 8, 40, 70, 71, 100, 101, 102, 103 };
+    struct nsf *f = *state;
+    const uint64_t dir = (uint64_t)nsf_mkdir(f, ROOT, "d");
+    struct ns_dirent d[32];
+    struct meta_req r = {
+        .op = META_READDIR_XATTRS, .ino = dir, .with_attr = true, .dirents = d, .dirents_max = 32
+    };
+    uint64_t inos[110];
+    struct vs_rd rd;
+    char name[16];
+
+    for (unsigned n = 0; n < 110; n++)
+        inos[n] = numbered_file(f, ROOT, n);
+    for (unsigned k = 12; k-- > 0;) {
+        snprintf(name, sizeof(name), "%u", own[k]);
+        assert_int_equal(nsf_link(f, inos[own[k]], dir, name), 0);
+    }
+    assert_int_equal(nsf_link(f, inos[2], dir, "x"), 0);
+    assert_int_equal(nsf_read(f, &r), 0);
+    assert_int_equal(r.dirents_count, 13);
+    for (unsigned k = 0; k < 13; k++) {
+        const unsigned n = k < 12 ? own[11 - k] : 2;
+
+        assert_int_equal(d[k].attr.ino, inos[n]);
+        assert_int_equal(d[k].attr.size, d[k].name_len);
+        assert_int_equal(d[k].attr.nlink, n == 2 ? 3 : 2);
+    }
+    rd = vs_rd_init(r.bytes.data, r.bytes.len);
+    for (unsigned k = 0; k < 12; k++) {
+        const uint8_t *bytes;
+        size_t len;
+
+        if (own[k] % 3 == 0)
+            continue;
+        assert_int_equal(vs_rd_u64(&rd), inos[own[k]]);
+        bytes = vs_rd_blob(&rd, 16, &len);
+        assert_memory_equal(bytes, "user.name", 9);
+        bytes = vs_rd_blob(&rd, 16, &len);
+        assert_int_equal(len, snprintf(name, sizeof(name), "%u", own[k]));
+        assert_memory_equal(bytes, name, len);
+    }
+    assert_int_equal(vs_rd_done(&rd), 0);
+    vs_buf_close(&r.bytes);
+}
+
+static void a_page_has_all_extended_attributes_of_an_inode_or_none(void **state)
+{
+    enum { FILES = 30, VALUE = 60000 };
+    static char value[VALUE + 1];
+    struct nsf *f = *state;
+    const uint64_t dir = (uint64_t)nsf_mkdir(f, ROOT, "d");
+    const size_t file_bytes = 4 * (8 + 4 + strlen("user.a") + 4 + VALUE);
+    struct ns_dirent d[FILES];
+    struct meta_req r = {
+        .op = META_READDIR_XATTRS, .ino = dir, .with_attr = true, .dirents = d, .dirents_max = FILES
+    };
+
+    memset(value, 'v', VALUE);
+    for (unsigned n = 0; n < FILES; n++) {
+        const uint64_t ino = numbered_file(f, dir, 3 * n);
+
+        for (char name[] = "user.a"; name[5] < 'e'; name[5]++)
+            assert_int_equal(nsf_setxattr(f, ino, name, value, 0), 0);
+    }
+    assert_int_equal(nsf_read(f, &r), 0);
+    assert_int_equal(r.dirents_count, FILES);
+    assert_int_equal(r.bytes.len, META_PAGE_XATTRS_BYTES_MAX / file_bytes * file_bytes);
+    vs_buf_close(&r.bytes);
+}
+
 static void only_directories_are_listed(void **state)
 {
     struct nsf *f = *state;
@@ -191,7 +276,7 @@ static void xattr_questions_are_answered_as_getxattr_2_says(void **state)
 
 /* ---- beside an applier ---- */
 
-/* A store that lets an entry come in before the n-th get. */
+/* A store that lets an entry come in before the n-th get or scan. */
 struct hooked {
     struct kv kv;
     struct nsf *f;
@@ -211,7 +296,11 @@ static int hooked_get(struct kv *kv, const void *key, size_t key_len, struct vs_
 static int hooked_scan(struct kv *kv, const void *from, size_t from_len, const void *to,
                        size_t to_len, kv_scan_fn *fn, void *arg)
 {
-    return kv_scan(((struct hooked *)kv)->f->kv, from, from_len, to, to_len, fn, arg);
+    struct hooked *h = (struct hooked *)kv;
+
+    if (++h->gets == h->hook_at)
+        h->hook(h->f);
+    return kv_scan(h->f->kv, from, from_len, to, to_len, fn, arg);
 }
 
 static const struct kv_ops hooked_ops = { .get = hooked_get, .scan = hooked_scan };
@@ -279,7 +368,7 @@ static void a_page_that_was_removed_is_not_the_end_of_a_listing(void **state)
         snprintf(name, sizeof(name), "%u", i);
         assert_true(nsf_file(f, dir, name, "1") > 0);
     }
-    assert_int_equal(read_hooked(f, &r, 2, remove_page), 0); /* behind the scan */
+    assert_int_equal(read_hooked(f, &r, 3, remove_page), 0); /* behind the scan of the names */
     assert_int_equal(r.dirents_count, 1);
     assert_memory_equal(d[0].name, "7", 1);
 }
@@ -368,6 +457,8 @@ int main(void)
         NSF_TEST(a_listing_has_every_name_once_in_pages),
         NSF_TEST(a_listing_goes_on_where_it_was_when_names_change),
         NSF_TEST(a_listing_has_attributes_or_only_numbers_and_types),
+        NSF_TEST(a_page_has_only_its_own_inodes_however_they_are_spread),
+        NSF_TEST(a_page_has_all_extended_attributes_of_an_inode_or_none),
         NSF_TEST(only_directories_are_listed),
         NSF_TEST(content_comes_with_the_attributes_of_its_version),
         NSF_TEST(xattr_questions_are_answered_as_getxattr_2_says),

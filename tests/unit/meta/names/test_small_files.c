@@ -1,5 +1,5 @@
 /* small_files: the limits at which they leave the metadata. */
-#include "meta/names/small_files.h"
+#include "meta/client/small_files.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,6 +1,7 @@
 /* meta_tail: what ends it, and what is asked for then. That it is complete is shown by salvage. */
 #include "common/base/err.h"
 #include "fs/mount/inode/inode_table.h"
+#include "fs/mount/metadata_log/meta_copy.h"
 #include "fs/mount/metadata_log/meta_tail_impl.h"
 #include "fs/mount/metadata_log/tail_owner.h"
 #include "ingest/put/env.h"
@@ -96,6 +97,36 @@ static void a_change_that_a_broken_tail_lacks_asks_for_a_copy(void **state)
     assert_true(meta_tail_lag_ms(t) > 0);
     base();
     await_stored();
+}
+
+static uint64_t snapshot_version(struct rig *r)
+{
+    struct meta_req q = { .op = META_GETATTR, .ino = NS_INO_COPY };
+
+    assert_int_equal(meta_call(r->fs.meta, &q), 0);
+    return q.attr.version;
+}
+
+static void compacting_replaces_a_long_log_before_it_returns(void **state)
+{
+    const unsigned records = META_COPY_TAIL_BYTES / (META_TAIL_FRAG_BYTES * VS_EC_N_MAX) + 1;
+    struct rig *r = *state;
+    struct meta_copy *copy;
+    uint64_t first;
+
+    assert_int_equal(meta_copy_start(&copy, &r->fs), 0);
+    change(r, 0);
+    assert_int_equal(meta_copy_await(copy), 0);
+    first = snapshot_version(r);
+    assert_true(meta_copy_compact(copy, HANG_NS));
+    assert_int_equal(snapshot_version(r), first);
+    for (unsigned n = 1; n <= records; n++) {
+        change(r, n);
+        assert_int_equal(meta_copy_await(copy), 0);
+    }
+    assert_true(meta_copy_compact(copy, HANG_NS));
+    assert_int_not_equal(snapshot_version(r), first);
+    meta_copy_stop(copy);
 }
 
 /* Salvage takes each block of sessions for a history with its own snapshot. */
@@ -326,6 +357,7 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, rig_setup, teardown)
     const struct CMUnitTest tests[] = {
+        TEST(compacting_replaces_a_long_log_before_it_returns),
         TEST(a_log_does_not_continue_in_another_block_of_sessions),
         TEST(a_raise_between_the_log_and_its_snapshot_begins_both_again),
         TEST(each_record_reserves_one_id_after_its_last_entry),

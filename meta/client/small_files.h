@@ -3,8 +3,8 @@
  * disk. Files that are stored stay where they are.
  *
  * Pure. */
-#ifndef VS_META_NAMES_SMALL_FILES_H
-#define VS_META_NAMES_SMALL_FILES_H
+#ifndef VS_META_CLIENT_SMALL_FILES_H
+#define VS_META_CLIENT_SMALL_FILES_H
 
 #include <stdint.h>
 
