@@ -337,7 +337,7 @@ test-e2e: $(BUILT_PROGRAMS) $(BUILD)/bench/scale_library ## the cases on a real 
 # STEP='long-* timing': only the steps that match.
 STEP ?= *
 release-check: $(BUILT_PROGRAMS) $(TEST_PROGRAMS) $(BUILD)/bench/scale_library ## everything that .ci/run leaves out; resumes, and prints a table (STEP='long-*': only those)
-	@tests/tools/deps.sh build demo test lint ci release
+	@tests/tools/deps.sh build demo test lint ci coverage release
 	@set -f; tests/release.sh $(BUILD) $(STEP)
 
 test-long: release-check ## another name for release-check

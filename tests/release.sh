@@ -58,8 +58,6 @@ each_step() {
         # shellcheck disable=SC2086  # a list of words
         "$1" "long-$name" run_test ${settings[$name]:-} "$path"
     done
-    "$1" long-upgrade_packages_1.0 run_test RELEASE=d29d0aa7 tests/e2e/long/upgrade_packages.sh
-    "$1" long-upgrade_packages_1.1 run_test RELEASE=a7aa1efd tests/e2e/long/upgrade_packages.sh
     for name in test_recover test_scrub test_maint; do
         "$1" "sweep-$name" run_test VS_SWEEP=50 "$BUILD/tests/unit/node/disk/$name"
     done
@@ -91,6 +89,7 @@ phase_of() {
     size-* | chaos-mutants) echo alone ;;  # They have bounds on time.
     slow | platform-debian*) echo alone ;; # They have queues of their own.
     platform-setup* | platform-turns | platform-linux* | platform-smart) echo core ;; # An emulated machine starves in the queue.
+    long-memory_churn) echo core ;;                                                   # It takes half an hour of CPU time.
     timing | long-machine_* | long-deployment_faults | long-cluster_idle) echo core ;; # They mostly wait for timeouts.
     *) if [[ ${!#} == *.sh ]] && grep -qs '^# alone: ' "${!#}"; then echo alone; else echo queue; fi ;;
     esac

@@ -99,7 +99,8 @@ class Caller:
         """A file that loses its name while it is open stays what it was."""
         path = self.path() + f"-{os.getpid()}"
         data = self.data()
-        fd = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
+        # An earlier one stays if its directory was renamed before the unlink.
+        fd = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o600)
         os.write(fd, data)
         if self.rng.random() < 0.5:
             os.fsync(fd)

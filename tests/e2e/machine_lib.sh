@@ -10,7 +10,8 @@ command -v modprobe >/dev/null || skip "modprobe is missing (package kmod)"
 # machine_boot INIT [KERNEL_ARGUMENT...]: becomes the machine, with its console on standard output.
 # tests/platforms/kernel.sh replaces these two functions with those for QEMU.
 machine_boot() {
-    exec setsid linux.uml mem=768M uml_dir="$WORK" quiet selinux=0 con=null con0=null,fd:1 \
+    gcc -std=gnu23 -D_GNU_SOURCE -shared -fPIC -o "$CASE_DIR/xstate.so" "$ROOT/tests/e2e/uml_xstate.c"
+    LD_PRELOAD=$CASE_DIR/xstate.so exec setsid linux.uml mem=768M uml_dir="$WORK" quiet selinux=0 con=null con0=null,fd:1 \
         root=/dev/root rootfstype=hostfs rootflags=/ ro init="$1" "${@:2}"
 }
 machine_modules() {

@@ -9,8 +9,9 @@ has_narrow_chunks() {
 
 # The report is complete when repair has read the settings after $1 (ms since the epoch), and looks at no file.
 repair_has_looked_since() {
+    local age_max=$(($(date +%s%3N) - $1)) # The status is made later, so its age errs on the safe side.
     { "$VSTACKFS" status --json --mount "$MNT" || :; } >"$WORK/status.json"
-    jq -e --argjson age_max $(($(date +%s%3N) - $1)) '.repair | .state == "idle" and .settings_age_ms < $age_max' "$WORK/status.json"
+    jq -e --argjson age_max $age_max '.repair | .state == "idle" and .settings_age_ms < $age_max' "$WORK/status.json"
 }
 
 blocked_files() {
