@@ -133,11 +133,27 @@ at_exit() {
     :
 }
 
+# find_daemon_logs: sets the array `logs` to those that are not empty.
+find_daemon_logs() {
+    local log
+    logs=()
+    for log in "$CASE_DIR"/{vstackfs.err,*.data/vstackfs.log} "$DATA"/{vstackfs.log,log/*.log,mounts/*/vstackfs.log}; do
+        [ ! -s "$log" ] || logs+=("$log")
+    done
+}
+
+# The supervisor hides the crash of a worker from the case, and redundancy hides that of a node or a replica.
+show_crashes() {
+    local logs
+    find_daemon_logs
+    grep -aE ': the worker (crashed|exited)|: assertion ".*" failed' /dev/null "${logs[@]}"
+}
+
 # The cause of a failure is often long before the end of a log.
 keep_daemon_logs() {
-    local kept=${CASE_LOGS:-$BUILD/logs/e2e}/${CASE_DIR##*/}.daemons log name
-    for log in "$CASE_DIR"/{vstackfs.err,*.data/vstackfs.log} "$DATA"/{vstackfs.log,log/*.log,mounts/*/vstackfs.log}; do
-        [ -s "$log" ] || continue
+    local kept=${CASE_LOGS:-$BUILD/logs/e2e}/${CASE_DIR##*/}.daemons logs log name
+    find_daemon_logs
+    for log in "${logs[@]}"; do
         name=${log#"$CASE_DIR"}
         install -D -m 644 "$log" "$kept$name"
     done
@@ -171,14 +187,12 @@ on_exit() {
         head -n 100 "$report"
         rc=1
     done
-    # The supervisor hides a crash from the case. One that causes crashes sets EXPECTS_CRASHES.
-    if [ -z "${EXPECTS_CRASHES:-}" ] && grep -sE ': the worker (crashed|exited)' "$CASE_DIR/vstackfs.err" \
-        "$DATA/vstackfs.log" "$DATA"/mounts/*/vstackfs.log "$CASE_DIR"/*.data/vstackfs.log | finds .; then
-        echo "FAILED: a worker of the mount has crashed" >&2
+    if [ -z "${EXPECTS_CRASHES:-}" ] && show_crashes; then # A case that causes crashes sets it.
+        echo "FAILED: a daemon has crashed" >&2
         rc=1
     fi
     if [ $rc -ne 0 ] && [ $rc -ne 77 ]; then
-        for report in "$CASE_DIR/vstackfs.err" "$DATA/vstackfs.log"; do
+        for report in "$CASE_DIR"/{last-searched-output,vstackfs.err} "$DATA/vstackfs.log"; do
             [ -s "$report" ] || continue
             echo "---- the end of $report"
             tail -n 40 "$report"
@@ -530,9 +544,14 @@ same() {
     cmp -- "$1" "$2" || fail "$2 differs from $1"
 }
 
-# COMMAND | finds PATTERN: `grep -q` after a pipe ends at the first match, and COMMAND may fail since nobody reads on.
+# COMMAND | finds PATTERN, or finds PATTERN FILE...
+# A bare `grep -q` ends at the first match, and COMMAND may fail since nobody reads on. The output is kept for the log.
 finds() {
-    grep "$@" | cat >/dev/null # to a pipe it writes all matches, so it reads on
+    if [ ! -p /dev/stdin ] || { [ $# -gt 1 ] && [ -e "${*: -1}" ]; }; then
+        grep -q "$@" # A match counts even if one of the files is missing.
+    else
+        tee -p "$CASE_DIR/last-searched-output" | grep -q "$@"
+    fi
 }
 
 # sha256_of FILE: OpenSSL uses the instructions that processors have for it, and sha256sum does not.

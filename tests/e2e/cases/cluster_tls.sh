@@ -69,7 +69,7 @@ chunks() { # PATH: the ids of a film's chunks
     ask "$client" meta/1 "/manifest/$id" | jq -r '.chunks[].id'
 }
 has_lost_them() { # NODE: it has no fragment of the chunks in $WORK/chunks
-    ! ask "$client" "node/$1" /list | grep -F -f "$WORK/chunks" >"$WORK/said"
+    ask "$client" "node/$1" /list >"$WORK/listed" && ! grep -F -f "$WORK/chunks" "$WORK/listed" >"$WORK/said"
 }
 cp "$film" "$MNT/inbox/other.mkv"
 published "$MNT/other.mkv"

@@ -92,7 +92,7 @@ disturb() {
 
 # The pool closes its descriptor after the player has exited.
 is_closed() {
-    ! find /proc/[0-9]*/fd -lname "/mnt/*/$PLAYING" 2>/dev/null | finds .
+    [ -z "$(find /proc/[0-9]*/fd -lname "/mnt/*/$PLAYING" 2>/dev/null || :)" ] # processes end meanwhile
 }
 
 plays() {

@@ -82,7 +82,7 @@ mkfifo "$WORK/release"
 refused 'in use: it is open as /proc' "$terminal" 'see=serial number' "run=exec 3<>$device 4<>$WORK/release; timeout $PATIENCE_S head -n 1 <&4 &>/dev/null &" \
     'key=0001\ny\n' -- "${add[@]}"
 echo >"$WORK/release"
-is_closed() { ! find /proc/[0-9]*/fd -lname "$device" 2>/dev/null | finds .; }
+is_closed() { [ -z "$(find /proc/[0-9]*/fd -lname "$device" 2>/dev/null || :)" ]; } # processes end meanwhile
 await "$PATIENCE_S" is_closed
 
 echo "== /etc/fstab names it"

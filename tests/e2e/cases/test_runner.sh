@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tests/run.sh reports a timeout only for a test that has reached its time limit, whatever the exit status is.
-# It runs JOBS cases at a time, and none beside a case that must be alone.
+# It runs JOBS cases at a time, and none beside a case that must be alone. A crash that a case has not noticed fails it.
 . "$(dirname "$0")/../lib.sh"
 
 # ends_with REMARK SCRIPT: the runner fails SCRIPT with that remark, as a case and as a test program.
@@ -35,3 +35,15 @@ runs_last release alone
 runs_last asan alone
 runs_last tsan 'alone under a sanitizer'
 refute runs_last release 'alone under a sanitizer'
+
+cat >"$WORK/crash.sh" <<END
+. "$ROOT/tests/e2e/lib.sh"
+vs_mount
+kill -SEGV "\$(vs_worker_pid "\$(vs_pid)")"
+await "\$PATIENCE_S" finds 'has taken over' "\$DATA/vstackfs.log"
+END
+! CASE_DIR=$CASE_DIR/crash CASE_LOGS=$WORK/logs bash "$WORK/crash.sh" &>"$WORK/out" || fail "a crash went unnoticed"
+finds -x 'FAILED: a daemon has crashed' "$WORK/out"
+
+echo secret >"$WORK/log"
+finds secret "$WORK/log" "$WORK/no such log"
