@@ -16,10 +16,10 @@ lose_system_disk() {
 }
 
 at_exit() { unmount_small_disks "${DISKS[@]}"; }
-for disk in "${DISKS[@]}"; do mkdir "$disk" && mount -t tmpfs -o size=400M tmpfs "$disk"; done
+for disk in "${DISKS[@]}"; do mkdir "$disk" && mount -t tmpfs -o size=500M tmpfs "$disk"; done
 make_bytes "$WORK/photo" 60000
 make_bytes "$WORK/video" $((2 * MIB))
-for disk in "${DISKS[@]}"; do mkdir "$disk/node" && fallocate -l 370M "$disk/other"; done
+for disk in "${DISKS[@]}"; do mkdir "$disk/node" && fallocate -l 465M "$disk/other"; done
 vs_mount --disk="$CASE_DIR"/disk{1..3}/node
 
 echo "== videos have filled the disks"
@@ -27,11 +27,11 @@ count=0
 for bytes in $((2 * MIB)) $((2 * INLINE)); do
     while dd if="$WORK/video" of="$MNT/$((++count))" bs="$bytes" count=1 conv=fsync 2>/dev/null; do :; done
 done
-# Their log, 5 MB, needs the reserve. The 10 MB of it that the metadata may use also leave room for a snapshot.
-for n in 1 2; do store_photos "first$n-"; done
-vs safe "$MNT/first2-20.jpg" --original "$WORK/photo" | finds ': yes'
+# They need the reserve, of which the metadata may use 12 MB: 7 for their log, and 4 for a snapshot that replaces it.
+for n in 1 2 3; do store_photos "first$n-"; done
+vs safe "$MNT/first3-20.jpg" --original "$WORK/photo" | finds ': yes'
 lose_system_disk
-same "$WORK/photo" "$MNT/first2-20.jpg"
+same "$WORK/photo" "$MNT/first3-20.jpg"
 
 echo "== another program has taken the reserve"
 for disk in "${DISKS[@]}"; do fill_disk "$disk"; done
