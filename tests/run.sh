@@ -263,14 +263,19 @@ start() {
     running+=($!)
 }
 
-# Simulates an overloaded machine: freezes all tests for STALL_MS, at random intervals of up to 3 s.
+# Simulates an overloaded machine: again and again, freezes half of the tests for STALL_MS. The others use the processors.
 stall_tests() {
-    exec 2>/dev/null # the group is removed at the end of the run
-    trap 'echo 0 >"$ALL_GROUPS/cgroup.freeze"; exit' TERM
-    while sleep "$((RANDOM % 3)).$((RANDOM % 10))" && [ -e "/proc/$$" ]; do
-        echo 1 >"$ALL_GROUPS/cgroup.freeze"
+    local control frozen=()
+    exec 2>/dev/null # the groups are removed at the end of the run
+    thaw() { for control in "${frozen[@]}"; do echo 0 >"$control"; done; }
+    trap 'thaw; exit' TERM
+    while sleep "0.$((1 + RANDOM % 9))" && [ -e "/proc/$$" ]; do
+        frozen=()
+        for control in "$ALL_GROUPS"/*/cgroup.freeze; do
+            ((RANDOM % 2)) || { frozen+=("$control") && echo 1 >"$control"; }
+        done
         sleep "${STALL_MS}e-3"
-        echo 0 >"$ALL_GROUPS/cgroup.freeze"
+        thaw
     done
 }
 

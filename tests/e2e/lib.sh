@@ -566,10 +566,10 @@ equal() {
 
 # at_most WHAT GOT LIMIT, at_least WHAT GOT LIMIT: numbers, also fractions.
 at_most() {
-    awk -v a="$2" -v b="$3" 'BEGIN { exit !(a != "" && a + 0 <= b + 0) }' || fail "$1: $2, at most $3 allowed"
+    awk -v a="$2" -v b="$3" 'BEGIN { exit !(a == a + 0 && a <= b + 0) }' || fail "$1: $2, at most $3 allowed"
 }
 at_least() {
-    awk -v a="$2" -v b="$3" 'BEGIN { exit !(a != "" && a + 0 >= b + 0) }' || fail "$1: $2, at least $3 needed"
+    awk -v a="$2" -v b="$3" 'BEGIN { exit !(a == a + 0 && a >= b + 0) }' || fail "$1: $2, at least $3 needed"
 }
 
 exists() {
@@ -602,9 +602,13 @@ absent_in() {
 
 # What it says on stderr goes to $CASE_DIR/said.
 refute() {
-    if "$@" 2>>"$CASE_DIR/said"; then
-        fail "succeeded, and should not: $*"
-    fi
+    local exit_code=0
+    "$@" 2>>"$CASE_DIR/said" || exit_code=$?
+    case $exit_code in
+    0) fail "succeeded, and should not: $*" ;;
+    127) fail "no such command: $*" ;;
+    134 | 135 | 139) fail "crashed with SIG$(kill -l $exit_code): $*" ;;
+    esac
 }
 
 # expect_errno ENOENT open PATH r    one system call of tests/e2e/sys.py, and the errno it must give

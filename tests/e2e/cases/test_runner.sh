@@ -47,3 +47,10 @@ finds -x 'FAILED: a daemon has crashed' "$WORK/out"
 
 echo secret >"$WORK/log"
 finds secret "$WORK/log" "$WORK/no such log"
+
+for command in no_such_command 'kill -SEGV $$'; do
+    ! (refute sh -c "$command") 2>/dev/null || fail "'$command' counts as a refusal"
+done
+for value in null '' '1 MB'; do
+    ! (at_most value "$value" 5) 2>/dev/null || fail "'$value' counts as a number"
+done
