@@ -547,10 +547,10 @@ same() {
 # COMMAND | finds PATTERN, or finds PATTERN FILE...
 # A bare `grep -q` ends at the first match, and COMMAND may fail since nobody reads on. The output is kept for the log.
 finds() {
-    if [ ! -p /dev/stdin ] || { [ $# -gt 1 ] && [ -e "${*: -1}" ]; }; then
+    if [ ! -p /proc/self/fd/0 ] || { [ $# -gt 1 ] && [ -e "${*: -1}" ]; }; then
         grep -q "$@" # A match counts even if one of the files is missing.
     else
-        tee -p "$CASE_DIR/last-searched-output" | grep -q "$@"
+        tee "$CASE_DIR/last-searched-output" | grep "$@" | cat >/dev/null # to a pipe it writes all matches, so it reads on
     fi
 }
 
