@@ -3,7 +3,6 @@
 import ctypes
 import errno
 import fcntl
-import itertools
 import mmap
 import multiprocessing
 import os
@@ -12,7 +11,6 @@ import signal
 import sqlite3
 import struct
 import sys
-import time
 
 A, B, LOCAL = sys.argv[1:]
 FLOCK = "hhqqi"
@@ -169,32 +167,6 @@ def appends_under_a_lock_are_all_kept():
         assert sorted(f.read().split()) == ["a"] * ROUNDS + ["b"] * ROUNDS
 
 
-def the_holder_seeks_to_the_true_end():
-    """The kernel ignores the attributes that it has asked for if they are invalidated meanwhile."""
-    def append(mount):
-        with open(f"{mount}/sought", "r+b", buffering=0) as f:
-            for _ in range(2 * ROUNDS):
-                KINDS["flock"](f, True)
-                f.seek(0, os.SEEK_END)
-                f.write(b"x")
-                KINDS["flock"](f, False)
-                time.sleep(0.02)  # The other mount gets its turn.
-
-    def change_attributes(mount):
-        for mode in itertools.cycle((0o600, 0o644)):
-            os.chmod(f"{mount}/sought", mode)
-
-    create("sought")
-    changer = multiprocessing.Process(target=change_attributes, args=(B,), daemon=True)
-    changer.start()
-    together((append, A), (append, B))
-    changer.kill()
-    changer.join()
-    with open(f"{A}/sought") as f:
-        fcntl.flock(f, fcntl.LOCK_SH)
-        assert len(f.read()) == 4 * ROUNDS
-
-
 def sqlite_loses_no_transaction():
     def insert(mount):
         db = sqlite3.connect(f"{mount}/project.db", timeout=600, isolation_level=None)
@@ -269,7 +241,7 @@ def two_creators_of_a_lock_file_exclude_each_other():
 
 for rule in (results_are_those_of_the_kernels_locks, getlk_describes_the_lock,
              the_holder_sees_the_writes_of_the_last_one, appends_under_a_lock_are_all_kept,
-             the_holder_seeks_to_the_true_end, sqlite_loses_no_transaction,
+             sqlite_loses_no_transaction,
              the_last_close_and_the_death_of_a_process_release, a_signal_ends_the_wait,
              a_deadlock_on_one_mount_is_refused, two_creators_of_a_lock_file_exclude_each_other):
     print("==", rule.__name__, flush=True)

@@ -53,12 +53,13 @@ static struct {
 
 /* ---- what a holder has written ---- */
 
-static int commit_if_dirty(struct vsfs *fs, uint64_t ino, bool is_locked)
+static int commit_if_dirty(struct vsfs *fs, uint64_t ino, bool is_locked, bool is_exclusive)
 {
     struct inode *i = inode_find(fs->inodes, ino);
     int r = 0;
 
-    if (i != NULL && inode_state(i).writers > 0) {
+    /* Other holders of a shared lock may be asking for the size (fs/mount/inode/size_doubt.h). */
+    if (is_exclusive && i != NULL && inode_state(i).writers > 0) {
         notify_pages(fs->notify, ino); /* The kernel writes the pages of shared mappings back. */
         notify_wait(fs->notify);
     }
@@ -88,9 +89,9 @@ static int commit_written(struct vsfs *fs, uint64_t ino, pid_t session, bool is_
         if (inos[n] == ino)
             commits_locked_file = true;
         else if (is_exclusive)
-            (void)commit_if_dirty(fs, inos[n], false); /* Its writer gets the error. */
+            (void)commit_if_dirty(fs, inos[n], false, true); /* Its writer gets the error. */
     }
-    return commits_locked_file ? commit_if_dirty(fs, ino, true) : 0;
+    return commits_locked_file ? commit_if_dirty(fs, ino, true, is_exclusive) : 0;
 }
 
 /* Find the inode by which all mounts know an open file. A new file has to be committed for that. If

@@ -302,13 +302,28 @@ static void xattrs_note(struct inode *i, const struct ns_attr *attr)
     i->no_xattrs = S_ISREG(attr->mode) && (attr->flags & NS_F_XATTRS) == 0 && !i->xattrs_set;
 }
 
-/* See inode->is_attr_uncached. Call this before cache_guard_inode(), which then knows each change
- * for which the change feed has invalidated nothing. */
-static bool attr_stays_uncached(const struct vsfs *fs, struct inode *i)
+/* The change feed cannot doubt the size of a file that the kernel does not have yet. So doubt the
+ * first answer about it, if a change may have overtaken that. Call this before attr_note(). */
+static void doubt_first_size(struct vsfs *fs, uint64_t since, struct inode *i)
 {
     VS_LOCK_SCOPE(&i->lock);
-    i->is_attr_uncached &= fs->lock_holders > 0;
-    return i->is_attr_uncached;
+    if (i->told.ino == 0 && !cache_guard_inode(fs->guard, i->ino, since))
+        size_doubt_begin(&i->size_doubt, vs_now_ns(fs->clock));
+}
+
+/* Say whether other mounts allow the kernel to cache these attributes. The guard is asked under the
+ * inode's lock, so it knows each change for which the change feed has invalidated nothing. */
+static bool attr_is_settled(struct vsfs *fs, uint64_t since, struct inode *i,
+                            const struct ns_attr *attr)
+{
+    VS_LOCK_SCOPE(&i->lock);
+    if (!cache_guard_inode(fs->guard, i->ino, since))
+        return false;
+    if (S_ISREG(attr->mode))
+        size_doubt_note_answer(&i->size_doubt, vs_now_ns(fs->clock));
+    else
+        i->size_doubt = (struct size_doubt){ 0 };
+    return !size_doubt_exists(&i->size_doubt);
 }
 
 /* Update the attributes of a file that is being written. Returns for how many seconds the kernel
@@ -316,15 +331,14 @@ static bool attr_stays_uncached(const struct vsfs *fs, struct inode *i)
 static double fuse_attr_timeout(struct vsfs *fs, uint64_t since, uint64_t parent, uint64_t nodeid,
                                 struct inode *i, struct ns_attr *attr)
 {
+    doubt_first_size(fs, since, i);
     attr_note(i, attr);
     wfile_getattr(i, attr);
     if (lost_name_is_pending(i)) /* Then the kernel ignores the attributes of this answer. */
         notify_attr(fs->notify, i->ino);
-    if (attr_stays_uncached(fs, i))
-        return 0;
     if (attr_is_old(i, attr) || dir_moving(fs, attr) || inode_is_inbox_node(nodeid) ||
         inode_moving(i) || inbox_has_dir(fs->inbox, parent) || inbox_has_dir(fs->inbox, nodeid) ||
-        !cache_guard_inode(fs->guard, i->ino, since))
+        !attr_is_settled(fs, since, i, attr))
         return 0;
     xattrs_note(i, attr);
     return FUSE_TREE_TIMEOUT_S;

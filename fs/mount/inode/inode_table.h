@@ -16,6 +16,7 @@
 #include "common/base/buf.h"
 #include "common/base/table.h"
 #include "fs/mount/inode/listing_cache.h"
+#include "fs/mount/inode/size_doubt.h"
 #include "fs/mount/inode/vsfs.h"
 #include "meta/model/types.h"
 #include <pthread.h>
@@ -92,10 +93,7 @@ struct inode {
     /* only for a provisional file; while `wfile` exists, that has the size and times */
     struct ns_attr attr;
     struct ns_attr told; /* attributes that the kernel got last; `ino` is 0 when there are none */
-    /* Another mount has changed the content, and the kernel has cached no attributes since. They
-     * must not be invalidated again: the kernel would ignore an answer in flight, and seek or read
-     * by its old size. This lasts while a program holds a file lock, and so relies on the size. */
-    bool is_attr_uncached;
+    struct size_doubt size_doubt;
     /* directory of `name`: the name of a provisional file, or the last known one */
     uint64_t parent;
     char name[NS_NAME_BYTES_MAX];

@@ -87,20 +87,25 @@ static void invalidate_again(struct feed_follow *w)
 }
 
 /* Drop all cached data of an inode in this mount. `version` is its current version; 0 when
- * unknown. Returns whether the kernel has cached no attributes since an earlier change. */
+ * unknown. Returns whether the caller must invalidate the kernel's attributes. It must not during a
+ * doubt about the size, if a program holds a file lock. The kernel then has none cached, and drops
+ * the ACLs whenever it asks for them. */
 static bool drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64_t version)
 {
     struct inode *i = inode_find(w->fs->inodes, ino);
     struct content *old = NULL;
-    bool was_uncached;
+    const bool is_content = (what & FEED_CONTENT) != 0;
+    bool is_doubted, invalidates;
 
     if (i == NULL)
-        return false;
+        return true;
     pthread_mutex_lock(&i->lock);
-    was_uncached = i->is_attr_uncached;
+    is_doubted = size_doubt_exists(&i->size_doubt);
+    invalidates = is_content || !is_doubted || w->fs->lock_holders == 0;
+    if (is_content || (is_doubted && invalidates))
+        size_doubt_begin(&i->size_doubt, vs_now_ns(w->fs->clock));
     i->no_capability = i->no_xattrs = i->no_privs = false;
-    if (what & FEED_CONTENT) {
-        i->is_attr_uncached = true;
+    if (is_content) {
         i->cached_version = 0;
         if (i->version < version)
             i->version = version;
@@ -112,7 +117,7 @@ static bool drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64
     pthread_mutex_unlock(&i->lock);
     content_put(old);
     inode_put(w->fs->inodes, i);
-    return was_uncached;
+    return invalidates;
 }
 
 static void apply_inode_change(struct feed_follow *w, const struct feed_change *c)
@@ -120,7 +125,7 @@ static void apply_inode_change(struct feed_follow *w, const struct feed_change *
     struct vsfs *fs = w->fs;
 
     cache_guard_note_inode(fs->guard, c->ino);
-    if (!drop_inode(w, c->ino, c->what, c->version) || c->what != FEED_ATTR)
+    if (drop_inode(w, c->ino, c->what, c->version))
         invalidate_attr(w, c->ino);
     if (c->ino == NS_INO_ROOT && (c->what & FEED_XATTR) != 0)
         trash_keeper_note_query(fs->trash);
@@ -184,8 +189,8 @@ static void invalidate_all(struct feed_follow *w, bool contents)
             orphan_relinked(fs, inos[n]);
         if (!w->names_short)
             note_names_dropped(w, inos[n]);
-        (void)drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0);
-        (void)notify_attr(fs->notify, inos[n]);
+        if (drop_inode(w, inos[n], contents ? FEED_CONTENT : 0, 0))
+            (void)notify_attr(fs->notify, inos[n]);
         if (contents)
             notify_pages(fs->notify, inos[n]);
     }

@@ -149,7 +149,7 @@ static int open_reader(struct vsfs *fs, struct inode *i, bool *ret_keep_pages)
         i->wfile == NULL && i->cached_version == req.attr.version && cache_guard_is_live(fs->guard);
     i->cached_version = i->wfile == NULL ? req.attr.version : 0;
     grew_old = fs->shared && i->told.ino != 0 && i->told.version < req.attr.version &&
-               !i->is_attr_uncached;
+               !size_doubt_exists(&i->size_doubt);
     pthread_mutex_unlock(&i->lock);
     content_put(old);
     /* The change feed has not notified the kernel yet, which would only read up to the old size. */

@@ -415,15 +415,19 @@ int wfile_setattr(struct vsfs *fs, struct inode *i, uint32_t set, const struct n
 void wfile_getattr(struct inode *i, struct ns_attr *attr)
 {
     const struct wfile *w;
+    bool is_overtaken;
 
     VS_LOCK_SCOPE(&i->lock);
     w = i->wfile;
     if (w == NULL)
         return;
     VS_LOCK_SCOPE(&i->wfile->lock);
+    is_overtaken = w->base != NULL && attr->version < w->base->version;
+    if (is_overtaken)
+        attr->data_bytes = w->base_data_bytes;
     if (w->dirty || attr->data_bytes < wfile_blocks_bytes(w))
         attr->data_bytes = wfile_blocks_bytes(w);
-    if (!i->provisional && !w->dirty)
+    if (!i->provisional && !w->dirty && !is_overtaken)
         return;
     attr->size = w->size;
     attr->mtime = w->mtime;

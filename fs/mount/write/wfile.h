@@ -62,8 +62,8 @@ int wfile_fallocate(struct vsfs *fs, struct inode *i, int mode, uint64_t offset,
  * whose first commit stores them. 1: it is a stored file, or has no write state, so the caller must
  * change the metadata, too. If there are uncommitted bytes, their commit keeps the mtime. */
 int wfile_setattr(struct vsfs *fs, struct inode *i, uint32_t set, const struct ns_attr *attr);
-/* Replace size, times and blocks in `attr` by those of uncommitted changes. Does nothing without a
- * write state. */
+/* Replace size, times and blocks in `attr` by those of uncommitted changes, or of a commit since
+ * `attr` was read. Does nothing without a write state. */
 void wfile_getattr(struct inode *i, struct ns_attr *attr);
 
 /* Read from a file with a write state. The results 1 and 0 are those of read_op_start()

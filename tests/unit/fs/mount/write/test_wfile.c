@@ -66,6 +66,24 @@ static void an_empty_file_is_created_by_its_release_and_not_by_a_flush_before_th
     rig_check_stored(r, NAME, r->bytes, 0);
 }
 
+static void attributes_that_a_commit_has_overtaken_get_its_size(void **state)
+{
+    struct rig *r = *state;
+    struct inode *i = rig_create(r, NS_INO_ROOT, NAME);
+    struct ns_attr attr;
+
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_FSYNC), 0);
+    rig_write_all(r, i, 0, r->bytes, 17);
+    attr = rig_stored_attr(r, NS_INO_ROOT, NAME);
+    assert_int_equal(attr.size, 0);
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_FSYNC), 0);
+    wfile_getattr(i, &attr);
+    assert_int_equal(wfile_flush(&r->fs, i, WFILE_RELEASE), 0);
+    rig_put(r, i);
+    assert_int_equal(attr.size, 17);
+    assert_int_equal(attr.data_bytes, 17);
+}
+
 static void fsync_of_an_unwritten_file_creates_it(void **state)
 {
     struct rig *r = *state;
@@ -526,6 +544,7 @@ int main(void)
         RIG_TEST(a_file_that_is_closed_is_stored),
         RIG_TEST(a_small_file_lives_in_the_metadata),
         RIG_TEST(an_empty_file_is_created_by_its_release_and_not_by_a_flush_before_the_first_write),
+        RIG_TEST(attributes_that_a_commit_has_overtaken_get_its_size),
         RIG_TEST(fsync_of_an_unwritten_file_creates_it),
         RIG_TEST(fsync_commits_and_writing_goes_on),
         RIG_TEST(times_and_mode_set_before_the_first_commit_are_committed_with_it),
