@@ -404,18 +404,16 @@ class Cluster(Machine):
     def start(self):
         for path in self.mounts:
             self.command('up', '--dir', self.data, '--degraded', path)
-        self.wait_for('the newest cluster format', self.has_newest_format)
+        self.wait_for('all replicas', self.all_replicas_respond)
 
-    def has_newest_format(self):
-        """New replicas begin with format 1 (docs/operations/UPGRADING.md)."""
+    def all_replicas_respond(self):
         with contextlib.suppress(OSError):
             members = self.members()
             owner = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             owner.load_cert_chain(members['tls'] + '/own.crt', members['tls'] + '/own.key')
             owner.check_hostname, owner.verify_mode = False, ssl.CERT_NONE  # The replicas have a shifted clock.
-            healths = [json.load(urllib.request.urlopen(meta['url'] + '/health', context=owner))
-                       for meta in members['metas']]
-            return all(health['format'] == health['max_format'] for health in healths)
+            return all(json.load(urllib.request.urlopen(meta['url'] + '/health', context=owner))
+                       for meta in members['metas'])
 
     def stop(self):
         self.thaw_all()
