@@ -3,8 +3,8 @@
  *
  * The kernel ignores an answer with attributes if the inode is invalidated while the request is in
  * flight, and then seeks and reads by the size that it had. It does not report that. So during a
- * doubt no attributes are cached, and none need be invalidated while a program holds a file lock
- * and relies on the size. The doubt ends after a current answer that no invalidation came near.
+ * doubt no attributes are cached, and none need be invalidated while a program relies on the
+ * size. The doubt ends after a current answer that no invalidation came near.
  *
  * Threads: the caller holds the lock of the inode. */
 #ifndef VS_FS_MOUNT_INODE_SIZE_DOUBT_H

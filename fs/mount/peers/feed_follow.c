@@ -88,8 +88,8 @@ static void invalidate_again(struct feed_follow *w)
 
 /* Drop all cached data of an inode in this mount. `version` is its current version; 0 when
  * unknown. Returns whether the caller must invalidate the kernel's attributes. It must not during a
- * doubt about the size, if a program holds a file lock. The kernel then has none cached, and drops
- * the ACLs whenever it asks for them. */
+ * doubt about the size, if the file is open or a program holds a file lock. The kernel then has
+ * none cached, and drops the ACLs whenever it asks for them. */
 static bool drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64_t version)
 {
     struct inode *i = inode_find(w->fs->inodes, ino);
@@ -101,7 +101,7 @@ static bool drop_inode(struct feed_follow *w, uint64_t ino, uint8_t what, uint64
         return true;
     pthread_mutex_lock(&i->lock);
     is_doubted = size_doubt_exists(&i->size_doubt);
-    invalidates = is_content || !is_doubted || w->fs->lock_holders == 0;
+    invalidates = is_content || !is_doubted || (i->opens == 0 && w->fs->lock_holders == 0);
     if (is_content || (is_doubted && invalidates))
         size_doubt_begin(&i->size_doubt, vs_now_ns(w->fs->clock));
     i->no_capability = i->no_xattrs = i->no_privs = false;

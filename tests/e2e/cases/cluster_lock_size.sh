@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The holder of a lock gets the true size of a file, while another mount changes the file's attributes.
+# The holder of a lock, and a reader without one, get the true size of a file while another mount changes its attributes.
 # The kernel ignores attributes that are invalidated on their way, so one mount reaches the metadata slowly.
 . "$(dirname "$0")/../cluster_lib.sh"
 OTHER=$CASE_DIR/other
@@ -45,6 +45,9 @@ for n, (kind, change) in itertools.product(range(8), CHANGES.items()):
         os.fstat(second.fileno())
         assert append(second) == 1, name
         assert append(first) == 2, name
+        fcntl.flock(second, fcntl.LOCK_SH)  # The slow mount learns of the append.
+        fcntl.flock(second, fcntl.LOCK_UN)
+        assert os.pread(second.fileno(), 100, 0) == b"xxx", name
         changer.kill()
         changer.join()
 END
