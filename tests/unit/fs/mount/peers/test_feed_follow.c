@@ -4,6 +4,7 @@
 #include "common/os/waiter.h"
 #include "fs/mount/inode/announce.h"
 #include "fs/mount/inode/cache_guard.h"
+#include "fs/mount/inode/inode_table.h"
 #include "fs/mount/peers/feed_follow.h"
 #include "tests/support/fuse_rig.h"
 #include "tests/support/meta_twist.h"
@@ -169,6 +170,27 @@ static struct fuse_entry_out found(struct fuse_rig *k, const char *name)
     return e;
 }
 
+/* Look a file up after the current margin of the doubt about its size. */
+static struct fuse_entry_out found_after_margin(struct fuse_rig *k, const char *name, uint64_t node)
+{
+    struct inode *i = inode_find(k->fs->inodes, node);
+
+    assert_non_null(i);
+    pthread_mutex_lock(&i->lock);
+    i->size_doubt.until_ns = 0;
+    pthread_mutex_unlock(&i->lock);
+    inode_put(k->fs->inodes, i);
+    return found(k, name);
+}
+
+/* The rig's own writes count as those of another mount, so they begin a doubt. */
+static struct fuse_entry_out found_without_doubt(struct fuse_rig *k, const char *name,
+                                                 uint64_t node)
+{
+    (void)found_after_margin(k, name, node);
+    return found_after_margin(k, name, node);
+}
+
 static void what_others_change_is_taken_back_from_the_kernel(void **state)
 {
     struct fuse_rig *k = *state;
@@ -176,7 +198,7 @@ static void what_others_change_is_taken_back_from_the_kernel(void **state)
     struct fuse_entry_out e;
 
     await_heard(k);
-    e = found(k, "film");
+    e = found_without_doubt(k, "film", node);
     assert_true(e.entry_valid >= 60 && e.attr_valid >= 60);
     k->note_count = 0;
     change_mode(k, node, 0600, 0);
@@ -238,10 +260,11 @@ static void an_answer_that_a_change_overtook_is_for_once_only(void **state)
     assert_int_equal(e.attr_valid, 0);
     assert_int_equal(e.attr_valid_nsec, 0);
     assert_true(e.entry_valid >= 60); /* the name is as it was */
-    assert_int_equal(found(k, "film").attr.mode & 07777, 0600);
+    e = found_after_margin(k, "film", node);
+    assert_int_equal(e.attr.mode & 07777, 0600);
+    assert_int_equal(e.attr_valid, 0); /* The change could have been one of the size. */
     await_heard(k);
-    await_heard(k);
-    assert_true(found(k, "film").attr_valid >= 60);
+    assert_true(found_without_doubt(k, "film", node).attr_valid >= 60);
 }
 
 static void a_name_that_a_change_overtook_is_for_once_only(void **state)
@@ -290,7 +313,7 @@ static void while_nothing_is_heard_nothing_is_kept(void **state)
     atomic_store(&twist.down, 0);
     await_live(k, true);
     await_heard(k);
-    assert_true(found(k, "film").attr_valid >= 60);
+    assert_true(found_without_doubt(k, "film", node).attr_valid >= 60);
     o.open_flags = 0; /* what is made of the file meanwhile (its description) may still be told */
     for (unsigned n = 0; !(o.open_flags & FOPEN_KEEP_CACHE); n++) {
         assert_true(n < HANG_MS);
@@ -357,20 +380,23 @@ static void a_lock_holder_gets_one_invalidation_for_new_content(void **state)
     (void)change(k, e, 0);
     await_heard(k);
     assert_true(fuse_rig_was_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL));
+
+    /* One answer without a lock proves nothing, because the kernel may have ignored it. */
+    k->fs->lock_holders = 0;
     assert_int_equal(fuse_rig_getattr(k, attr.ino, &a), 0);
     assert_int_equal(a.attr.size, 1);
     assert_int_equal(a.attr_valid + a.attr_valid_nsec, 0);
-
+    k->fs->lock_holders = 1;
     k->note_count = 0;
     change_mode(k, attr.ino, 0600, 0);
     await_heard(k);
     assert_false(fuse_rig_was_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL));
 
-    /* Without a lock the kernel caches again, and hears of every change. */
-    k->fs->lock_holders = 0;
-    assert_true(found(k, "log").attr_valid >= 60);
+    /* After the doubt the kernel caches again, and hears of every change. */
+    assert_true(found_without_doubt(k, "log", attr.ino).attr_valid >= 60);
     change_mode(k, attr.ino, 0640, 0);
     await_told(k, FUSE_NOTIFY_INVAL_INODE, attr.ino, NULL);
+    k->fs->lock_holders = 0;
 }
 
 static void make_dir(struct fuse_rig *k, const char *name)
