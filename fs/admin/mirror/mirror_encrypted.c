@@ -25,8 +25,10 @@
 #define COUNT_POLLS_MAX 300  /* for the count of lost chunks, after the audit */
 #define EXACT_POLLS_MAX 3000 /* for an exact one, which waits 20 times as long as the last took */
 #define LOG_BYTES_MAX   (1u << 20)
-#define WORDS_MAX       20
+#define EXIT_POLLS_MAX  12000 /* for the children of a killed run */
+#define WORDS_MAX       24
 #define OPTIONS_BYTES   64
+#define SCRIPT_BYTES    64
 #define TRASH_DAYS      "days=30"
 #define LOSS_PREFIX     "LOST: "
 
@@ -113,15 +115,17 @@ static int save_place(const struct mirror_encrypted *e)
 
 /* ---- other commands of this program ---- */
 
-/* Its output goes to the log. It is in its own session, so that Ctrl-C lets the run end in order,
- * and gets SIGTERM when this process exits. Returns the exit code. */
+/* Its output goes to the log, on which it thus holds a lock. It is in its own session, so that
+ * Ctrl-C lets the run end in order, and gets SIGTERM when this process exits. The shell covers an
+ * exit before setpriv has asked for that signal. Returns the exit code. */
 static int start_command(const struct mirror_encrypted *e, const char *const *words, pid_t *ret)
 {
-    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    char path[MIRROR_ENCRYPTED_PATH_BYTES], script[SCRIPT_BYTES];
     VS_AUTO_FREE char *self = realpath("/proc/self/exe", NULL);
     VS_AUTO_FD int log =
         open(path_of(e, "log", path), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    const char *argv[WORDS_MAX] = { "setpriv", "--pdeathsig", "TERM", self };
+    const char *argv[WORDS_MAX] = { "setpriv", "--pdeathsig", "TERM", "/bin/sh",
+                                    "-c",      script,        "sh",   self };
     const struct vs_spawn spawn = { .program = argv[0],
                                     .argv = argv,
                                     .env = environ,
@@ -129,13 +133,25 @@ static int start_command(const struct mirror_encrypted *e, const char *const *wo
                                     .fd_count = 3,
                                     .searches_path = true,
                                     .is_detached = true };
-    int r = self == NULL || log < 0 ? -errno : 0;
+    int r = self == NULL || log < 0 || flock(log, LOCK_SH) < 0 ? -errno : 0;
 
-    for (unsigned i = 4; *words != NULL && i < WORDS_MAX - 1; i++)
+    snprintf(script, sizeof(script), "[ $PPID = %d ] && exec \"$@\"", (int)getpid());
+    for (unsigned i = 8; *words != NULL && i < WORDS_MAX - 1; i++)
         argv[i] = *words++;
     if (r == 0)
         r = vs_child_spawn(&spawn, ret);
     return r < 0 ? cli_fail("%s: cannot start its library: %s", e->name, strerror(-r)) : 0;
+}
+
+/* The children of a killed run use its metadata until they have exited. If they take too long, the
+ * next command reports that. */
+static void await_former_children(const struct mirror_encrypted *e)
+{
+    char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    VS_AUTO_FD int log = open(path_of(e, "log", path), O_WRONLY | O_CLOEXEC);
+
+    for (unsigned n = 0; log >= 0 && n < EXIT_POLLS_MAX && flock(log, LOCK_EX | LOCK_NB) < 0; n++)
+        usleep(POLL_US);
 }
 
 static void clear_log(const struct mirror_encrypted *e)
@@ -381,6 +397,7 @@ int mirror_encrypted_open(struct mirror_encrypted *e, const struct cli_args *a,
         return cli_fail("%s: not a directory in a V-Stack mount", path);
     if (identify(e, destination, mount) != 0 || open_directory(e, mount) != 0 || find_place(e) != 0)
         return 1;
+    await_former_children(e);
     /* No other machine can be using a disk that is mounted here, as it could a bucket. */
     recovers = a->restore || a->adopt || (!e->is_known && e->has_node_on_disk);
     is_new = !e->is_known && !recovers;
