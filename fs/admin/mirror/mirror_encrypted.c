@@ -154,11 +154,14 @@ static void await_former_children(const struct mirror_encrypted *e)
         usleep(POLL_US);
 }
 
+/* The file stays, because a child may hold a lock on it. */
 static void clear_log(const struct mirror_encrypted *e)
 {
     char path[MIRROR_ENCRYPTED_PATH_BYTES];
+    const int log = open(path_of(e, "log", path), O_WRONLY | O_TRUNC | O_CLOEXEC);
 
-    (void)unlink(path_of(e, "log", path));
+    if (log >= 0)
+        close(log);
 }
 
 /* The caller frees it. NULL: there is none. */
