@@ -4,6 +4,7 @@
 #include "common/base/hex.h"
 #include "common/base/sha.h"
 #include "common/os/child.h"
+#include "common/os/dir.h"
 #include "common/os/text_file.h"
 #include "fs/admin/copy/file.h"
 #include "fs/admin/copy/library.h"
@@ -25,7 +26,7 @@
 #define COUNT_POLLS_MAX 300  /* for the count of lost chunks, after the audit */
 #define EXACT_POLLS_MAX 3000 /* for an exact one, which waits 20 times as long as the last took */
 #define LOG_BYTES_MAX   (1u << 20)
-#define EXIT_POLLS_MAX  12000 /* for the children of a killed run */
+#define EXIT_WAIT_MS    60000 /* for the children of a killed run */
 #define WORDS_MAX       24
 #define OPTIONS_BYTES   64
 #define SCRIPT_BYTES    64
@@ -150,8 +151,8 @@ static void await_former_children(const struct mirror_encrypted *e)
     char path[MIRROR_ENCRYPTED_PATH_BYTES];
     VS_AUTO_FD int log = open(path_of(e, "log", path), O_WRONLY | O_CLOEXEC);
 
-    for (unsigned n = 0; log >= 0 && n < EXIT_POLLS_MAX && flock(log, LOCK_EX | LOCK_NB) < 0; n++)
-        usleep(POLL_US);
+    if (log >= 0)
+        (void)vs_dir_lock(log, EXIT_WAIT_MS);
 }
 
 /* The file stays, because a child may hold a lock on it. */
